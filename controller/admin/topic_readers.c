@@ -3,6 +3,7 @@
 #include <string.h>
 #include "controller/admin/write.h"
 #include "controller/readers/groups.h"
+#include "controller/readers/hidden_topics.h"
 #include "controller/readers/stored_groups.h"
 #include "controller/readers/topic_users.h"
 #include "fs/base/clock.h"
@@ -54,6 +55,15 @@ static void read_hosted(struct topic_readers *r)
     topic_users_free(r->users);
 }
 
+static bool may_have_streams_state(struct query *q)
+{
+    g_autoptr(GPtrArray) topics = mirror_children(q->tree, "/brokers/topics");
+    for (guint i = 0; topics && i < topics->len; i++)
+        if (topic_may_hold_state(topics->pdata[i]))
+            return true;
+    return q->facts.polled && live_hides_topics(q);
+}
+
 static struct topic_readers *read_readers(const struct admin *a)
 {
     struct topic_readers *r = g_new0(struct topic_readers, 1);
@@ -63,7 +73,10 @@ static struct topic_readers *read_readers(const struct admin *a)
     query_keep_warnings(q);
     if (!a->write->is_step)
         q->deadline_ms = monotonic_ms() + READING_MS;
-    q->reader->list_groups(q, NULL, &r->groups);
+    /* Reading all groups of a live cluster is slow, and an application without state normally survives more partitions.
+     * So a write that nobody reviews does it only if some application may have state. */
+    if (a->write->review || !q->facts.remote_brokers || may_have_streams_state(q))
+        q->reader->list_groups(q, NULL, &r->groups);
     struct failure of_list = query_take_failure(q);
     if (!q->facts.remote_brokers)
         read_hosted(r);

@@ -40,6 +40,11 @@ static size_t stem_length(const char *topic)
     return 0;
 }
 
+bool topic_may_hold_state(const char *topic)
+{
+    return stem_length(topic) > 0;
+}
+
 bool topic_holds_state_of(const char *topic, const struct group *g)
 {
     size_t n = strlen(g->id);

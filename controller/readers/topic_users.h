@@ -16,5 +16,7 @@ G_DEFINE_AUTOPTR_CLEANUP_FUNC(TopicUsers, topic_users_free)
 
 /* Returns the groups (struct group *) that use the topic, sorted by id. The caller frees the array. */
 GPtrArray *topic_users_of(const TopicUsers *users, const char *topic);
+/* Returns whether the topic's name ends as those do in which Kafka Streams keeps its state. */
+bool topic_may_hold_state(const char *topic);
 /* Returns whether the topic's name says that Kafka Streams keeps the state of this group in it. */
 bool topic_holds_state_of(const char *topic, const struct group *g);

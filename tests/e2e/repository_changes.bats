@@ -228,3 +228,18 @@ during_first_request() {
         says "$warning"
     done
 }
+
+# bats test_tags=slow
+@test "without a changelog topic, only a reviewed write or a user with hidden topics reads the groups" {
+    commit mapper orders
+    echo 'm mapper-1-StreamThread-1-consumer host orders-0' >"$H/.state/groups/mapper/members"
+    start_proxy
+    grow() { run -0 "$KAFKAFS" -o "$1" --run "$C" -- mkdir "brokers/topics/orders/partitions/$2"; }
+    grow write 2
+    run -1 grep Groups "$P/requests"
+    grow confirm 3
+    says 'Kafka Streams reads orders, as mapper'
+    echo '_kafkafs-access-probe 29' >"$P/hide.Metadata"
+    grow write 4
+    says 'Kafka Streams reads orders, as mapper'
+}
