@@ -160,7 +160,8 @@ def a_reader_gets_the_same_ids_and_can_apply_nothing(c):
     r.user = None
     r.apply()
     c.shows('replica-counts hr.news', '1/1')
-    c.reads('anna', 'planned', '0')
+    c.produce('planned', days=0)
+    c.reads('anna', 'planned', '100')
 
 
 def a_team_needs_only_its_prefix(c):

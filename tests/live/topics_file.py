@@ -65,7 +65,12 @@ def the_guide_works(old, new):
     result = subprocess.run(command, cwd=old.dir, env=env, capture_output=True, text=True)
     assert result.returncode == 0, result.stdout + result.stderr
     alike(old, new)
-    new.shows(f'count-as clicks anna secret {new.address(11, "SASL_PLAINTEXT")}', DENIED)
+    # A consumer fetches nothing from an empty topic, so only a topic with messages shows whether it may read.
+    new.produce('clicks', days=0)
+    new.full_topic('clocks', '11')
+    login = f'anna secret {new.address(11, "SASL_PLAINTEXT")}'
+    new.shows(f'count-as clocks {login}', '100')
+    new.shows(f'count-as clicks {login}', DENIED)
     equal(set(new.ask('replicas orders').replace('/', ',').split(',')), {'11', '12', '13'})
 
 
