@@ -67,6 +67,7 @@ def the_guide_works(old, new):
     alike(old, new)
     # A consumer fetches nothing from an empty topic, so only a topic with messages shows whether it may read.
     new.produce('clicks', days=0)
+    old.full_topic('clocks', '1')
     new.full_topic('clocks', '11')
     login = f'anna secret {new.address(11, "SASL_PLAINTEXT")}'
     new.shows(f'count-as clocks {login}', '100')
