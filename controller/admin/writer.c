@@ -16,9 +16,14 @@ bool writer_refuse_overlong(const char *text, const char *what, struct plan *pla
     return len > MAX_PROTOCOL_STRING;
 }
 
+/* In ZooKeeper mode, a broker can miss the metadata update that completes a request. It then reports the success only
+ * when the request's timeout expires, so that must happen while the write still waits for a response. */
 int32_t writer_timeout_ms(const struct admin *a)
 {
-    return (int32_t)MAX(query_route(a->write->query, TO_CONTROLLER).deadline_ms - monotonic_ms(), 1);
+    enum { MAX_MARGIN_MS = 2000 };
+    int64_t left_ms = query_route(a->write->query, TO_CONTROLLER).deadline_ms - monotonic_ms();
+    int64_t margin_ms = MIN(left_ms / 10, MAX_MARGIN_MS);
+    return (int32_t)MAX(left_ms - margin_ms, 1);
 }
 
 Request *writer_api_versions(const struct admin *a)

@@ -8,7 +8,7 @@
 /* Refuses the plan and returns true if `text` is longer than MAX_PROTOCOL_STRING. `what` names it in the error. */
 bool writer_refuse_overlong(const char *text, const char *what, struct plan *plan);
 
-/* Returns the time until the write's deadline, for a request's TimeoutMs. */
+/* Returns a TimeoutMs for a request. It expires shortly before the write's deadline. */
 int32_t writer_timeout_ms(const struct admin *a);
 /* Sends ApiVersions to the broker that the tree is read from. Returns the request with its response, which the caller
  * frees, or NULL on failure. */

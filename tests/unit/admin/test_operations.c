@@ -89,12 +89,13 @@ struct fault {
     const char *name;
     enum outcome outcome; /* of the parts that it affects */
     int err;
-    enum { CODE, CODE_ONCE, SECOND_CODE, REREAD, UNSENT, SILENCE, NO_RESULTS } kind;
+    enum { CODE, CODE_ONCE, SECOND_CODE, REREAD, UNSENT, SILENCE, NO_RESULTS, AT_EXPIRY } kind;
     int code;
 };
 
 static const struct fault faults[] = {
         {"success", DONE, 0, CODE, KERR_NONE},
+        {"success when the request's timeout expires", DONE, 0, AT_EXPIRY, KERR_NONE},
         {"the reread fails", REFUSED, ETIMEDOUT, .kind = REREAD},
         {"not sent", REFUSED, ETIMEDOUT, .kind = UNSENT},
         {"no response", UNKNOWN, ETIMEDOUT, .kind = SILENCE},
@@ -124,6 +125,20 @@ static bool has_both_parts_in_one_request(const struct operation_case *op)
 
 /* ---- the cluster ---- */
 
+/* Returns how long the broker may delay its response. */
+static int broker_timeout_ms(const struct client_question *q)
+{
+    if (q->request == &CreateTopicsRequest_message)
+        return ((const struct CreateTopicsRequest *)q->body)->timeoutMs;
+    if (q->request == &CreatePartitionsRequest_message)
+        return ((const struct CreatePartitionsRequest *)q->body)->TimeoutMs;
+    if (q->request == &DeleteTopicsRequest_message)
+        return ((const struct DeleteTopicsRequest *)q->body)->TimeoutMs;
+    if (q->request == &ElectLeadersRequest_message)
+        return ((const struct ElectLeadersRequest *)q->body)->TimeoutMs;
+    return 0;
+}
+
 void __wrap_client_ask(struct client *c, struct client_question *q);
 void __wrap_client_ask(struct client *c, struct client_question *q)
 {
@@ -141,7 +156,9 @@ void __wrap_client_ask(struct client *c, struct client_question *q)
     bool spared = i != trial->target || (trial->fault->kind == CODE_ONCE && repeated);
     const struct fault *f = spared ? &faults[0] : trial->fault;
     q->sent = f->kind != UNSENT;
-    if (f->kind == UNSENT || f->kind == SILENCE) {
+    const int round_trip_ms = 150;
+    bool is_too_late = f->kind == AT_EXPIRY && broker_timeout_ms(q) + round_trip_ms > q->timeout_ms;
+    if (f->kind == UNSENT || f->kind == SILENCE || is_too_late) {
         q->answer(q, NULL, ETIMEDOUT, "scripted");
     } else if (f->kind == NO_RESULTS) {
         respond(q, "{}", 0, 0);
