@@ -101,10 +101,13 @@ for path in sys.argv[1:]:
     needs_mount_namespace
     needs_fusermount_for_users
     unshare -pf --mount-proc true || skip "cannot create a PID namespace"
-    unshare -pfm bash -es "$KAFKAFS" 3>&- <<'END'
+    # Newer sanitizers abort at the start if their user cannot reach the directory for reports.
+    W=/mnt log_sanitizers
+    unshare -pfm bash -es "$KAFKAFS" "$W" 3>&- <<'END'
 exec 5<"$1"
 mount -t proc -o hidepid=2 proc /proc
 mount -t tmpfs -o dev none /mnt && cd /mnt
+trap 'find /mnt -maxdepth 1 -name "sanitizer.*" -exec cp -t "$2" {} +' EXIT
 mknod -m 666 fuse c 10 229 && mount --bind fuse /dev/fuse
 echo user_allow_other >fuse.conf && mount --bind fuse.conf /etc/fuse.conf
 cat <&5 >kafkafs && chmod 755 kafkafs
