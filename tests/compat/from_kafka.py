@@ -16,6 +16,11 @@ from suite import Report, Run
 VERSION = '4.4.0'
 
 
+def has_option(program, option):
+    """The short help leaves out some options, and the first releases have no --help=all."""
+    return any(option in subprocess.run([program, flag], capture_output=True, text=True).stdout for flag in ('--help', '--help=all'))
+
+
 def store(program):
     report = Report()
     with Run(report, program, '', None) as run:
@@ -33,7 +38,7 @@ def store(program):
             subprocess.run([program, '--dump', c.source], stdout=dump, check=True)
         subprocess.run([program, '--clone', c.source, 'kafka-clone'], check=True)
         subprocess.run([program, '--clone', c.log_dir(c.servers.controller) / '__cluster_metadata-0', 'kraft-clone'], check=True)
-        if '--with-offsets' in subprocess.run([program, '--help'], capture_output=True, text=True).stdout:
+        if has_option(program, '--with-offsets'):
             c.produce('orders', 100, 10, 0)
             c.given('trim orders 10', 'commit billing orders 40', 'commit team/app orders 50')
             subprocess.run([program, '--clone', '--with-offsets', c.source, 'offsets-clone'], check=True)

@@ -214,18 +214,72 @@ topics_files_apply() {
 }
 
 # A later release may add rows, but those of the release must keep their levels.
-ignore_file_has_its_effect() {
+problems_keep_their_levels() {
     "$KAFKAFS" --ignore="$OLD.ignore" --run "$C" -- cut -d' ' -f1-3 .state/tables/problems >"$W/problems" 3>&- 4>&-
     grep -q ^ignored "$OLD.problems"
     run grep -vFxf "$W/problems" "$OLD.problems"
     is "$status $output" "1 " "changed or lost rows"
+}
+
+ignore_file_has_its_effect() {
+    problems_keep_their_levels
     "$KAFKAFS" --check --json --fail-on= --ignore="$OLD.ignore" "$C" >"$W/report"
     is "$(field "$W/report" '[.accepted, (.findings[] | select(.rule == "topic-config-orphan"))]')" 1
 }
 
+# on_directory COMMAND DIRECTORY [OPTION...]: runs --save, --diff or --apply against the mounted cluster.
+on_directory() {
+    XDG_STATE_HOME=$W/state "$KAFKAFS" "$1" "${@:3}" "kafka://$(<"$M/.state/bootstrap")" "$2" 3>&- 4>&-
+}
+
+# is_managed_as FILE: M has the topics, quotas and ACLs that the release showed in this file.
+is_managed_as() {
+    settle
+    show_managed "$M" >"$W/managed"
+    diff "$1" "$W/managed"
+}
+
+# without_effects FILE: KIND, ID and PATH of its lines of --diff, sorted.
+without_effects() {
+    cut -d' ' -f1-3 "$1" | sort
+}
+
+saved_directory_shows_no_drift() {
+    mount_writable
+    is_managed_as "$OLD.before"
+    on_directory --diff "$OLD.saved"
+    on_directory --save "$W/old/saved-again"
+    diff -r "$OLD.saved" "$W/old/saved-again"
+    stop_kafkafs
+}
+
+saved_directory_fills_an_empty_cluster() {
+    local result=0
+    rm -r "$C/metadata" "$C"/broker-*/*
+    start_kafkafs
+    is "$(show_managed "$M")" '' 'the empty cluster'
+    on_directory --diff "$OLD.saved" -o noguard >"$W/changes" || result=$?
+    is $result 1 'exit status of --diff'
+    on_directory --apply "$OLD.saved" -o noguard --expect="$W/changes"
+    is_managed_as "$OLD.before"
+    stop_kafkafs
+}
+
+edited_directory_applies() {
+    local result=0
+    mount_writable
+    on_directory --diff "$OLD.edit" >"$W/changes" || result=$?
+    is $result 1 'exit status of --diff'
+    diff <(without_effects "$OLD.changes") <(without_effects "$W/changes")
+    on_directory --apply "$OLD.edit" --expect="$OLD.changes"
+    is_managed_as "$OLD.after"
+    grep -q SCRAM-SHA-512 "$M/config/users/anna/.data"
+    stop_kafkafs
+}
+
 # bats test_tags=slow
 @test "directories and clones have every node, with its data and stat fields" {
-    for_each opens_whole cluster clone kraft-clone kafka-clone offsets-clone watched
+    for_each opens_whole cluster clone kraft-clone kafka-clone offsets-clone watched managed limited
 }
 
 # bats test_tags=slow
@@ -371,6 +425,22 @@ ignore_file_has_its_effect() {
     for_each ignore_file_has_its_effect watched
 }
 
+@test "the limits in an ignore file cover the same problems as before, and no others" {
+    for_each problems_keep_their_levels limited
+}
+
+@test "a directory of --save still equals its cluster, and saving again changes no byte" {
+    for_each saved_directory_shows_no_drift managed
+}
+
+@test "a directory of --save gives an empty cluster the same topics, quotas and ACLs" {
+    for_each saved_directory_fills_an_empty_cluster managed
+}
+
+@test "an edited directory with .kafkafsignore gives the same lines, and applies with the old file of --expect" {
+    for_each edited_directory_applies managed
+}
+
 @test "long and encoded names of c748ae4 keep their files" {
     local name long short
     long=long$(printf '%%40%.0s' {1..300})
@@ -386,6 +456,19 @@ ignore_file_has_its_effect() {
         "$KAFKAFS" --dump "$C" >"$W/dump"
         is "$(sed -n "s|^/config/clients/$long .* data=||p" "$W/dump")" '{"version":1,"config":{"consumer_byte_rate":"32"}}'
     done
+}
+
+@test "a directory of --save has long and encoded names under their names in a mount" {
+    local long short
+    long=long$(printf '%%40%.0s' {1..300})
+    short=${long:0:200}%~$(printf %s "$long" | sha256sum | cut -c1-32)
+    unpack c748ae4 kafka-clone
+    mount_writable
+    on_directory --save "$W/saved"
+    grep User:slash "$W/saved/access/kafka-acl/Topic/x%2Fy"
+    grep User:percent "$W/saved/access/kafka-acl/Topic/x%252Fy"
+    is "$(field "$W/saved/access/config/clients/$short" .config)" '{"consumer_byte_rate":"31"}'
+    on_directory --diff "$W/saved"
 }
 
 @test "metadata/brokers of 690d6de still protects log dirs outside the directory" {

@@ -20,3 +20,15 @@ show_tree() (
             awk '/^# file: / { file = substr($0, 9); if (file !~ /^\.($|\/)/) file = "./" file; next } NF { print file, $0 }'
     } | LC_ALL=C sort
 )
+
+# show_managed MOUNTPOINT: the topics, ACLs and quotas of a hosted cluster, without the help of --save and without passwords.
+show_managed() (
+    set -o pipefail
+    cd "$1" || exit
+    {
+        jq -cS '.topics | to_entries[]' .state/admin/topics &&
+            cat .state/tables/acls &&
+            find config/{clients,ips,users} -type f -exec jq -r '.config | to_entries[]
+                | select(.key | startswith("SCRAM") | not) | "\(input_filename) \(.key)=\(.value)"' {} +
+    } | LC_ALL=C sort
+)
