@@ -37,6 +37,15 @@ teardown() {
     [ ! -e "$KAFKAFS_CLUSTER/broker-1/t-0" ]
 }
 
+@test "--wait=strict, and an empty KAFKAFS_BOOTSTRAP with -o listen=none" {
+    kafkafs_start --wait=strict --brokers=1 -- -o listen=none
+    [ -z "$KAFKAFS_BOOTSTRAP" ]
+    echo '{"partitions":1}' >"$KAFKAFS_MOUNT/brokers/topics/t"
+    [ -d "$KAFKAFS_CLUSTER/broker-1/t-0" ]
+    run -1 mkdir "$KAFKAFS_MOUNT/admin/delete_topics/typo"
+    mkdir "$KAFKAFS_MOUNT/admin/delete_topics/t"
+}
+
 @test "--clone" {
     tar -C "$BATS_TEST_TMPDIR" -xf "$BATS_TEST_DIRNAME/data/4f8e332.tar.gz" kafka.dump
     kafkafs_start --clone="$BATS_TEST_TMPDIR/kafka.dump"

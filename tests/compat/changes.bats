@@ -59,6 +59,65 @@ config() {
     has_line "$M/.state/brokers/1/config/topics/t" flush.ms=5
 }
 
+# ---- --wait=strict ----
+
+# entries TOPIC PARTITION [FIELD]: a plan or an election with a valid entry for t, followed by this one.
+entries() {
+    echo "{\"version\":1,\"partitions\":[{\"topic\":\"t\",\"partition\":0${3-}},{\"topic\":\"$1\",\"partition\":$2${3-}}]}"
+}
+
+# The cluster of M has the topic t, with one partition on broker 1.
+refuses_dropped_requests() {
+    refused "$ENOENT" delete_topic typo
+    refused "$ENOENT" put_line "$M/admin/reassign_partitions" "$(entries typo 0 ',"replicas":[2]')"
+    refused "$EINVAL" put_line "$M/admin/reassign_partitions" "$(entries t 1 ',"replicas":[2]')"
+    refused "$ENOENT" put_line "$M/admin/preferred_replica_election" "$(entries typo 0)"
+    refused "$ENOENT" put_line "$M/admin/preferred_replica_election" "$(entries t 1)"
+    refused "$ENOENT" put_line "$M/config/changes/config_change_" '{"version":2,"entity_path":"topics/typo"}'
+    settle
+    is "$(assigned t 0)" 1
+}
+
+@test "--wait=strict and -o wait=strict wait, and refuse a request for a topic or partition that does not exist" {
+    local option
+    for option in --wait=strict -owait=strict; do
+        start_kafkafs "$option"
+        topic t '{"0":[1]}'
+        [ -d "$D/1/t-0" ]
+        refuses_dropped_requests
+        : >"$M/admin/delete_topics/t"
+        [[ ! -e $M/brokers/topics/t && ! -e $D/1/t-0 ]]
+        stop_kafkafs
+    done
+}
+
+@test "--wait=strict gives the same errors on kafka://" {
+    start_hosted --wait
+    M=$H topic t '{"0":[1]}'
+    XDG_STATE_HOME=$W/state C=kafka://$(<"$H/.state/bootstrap") start_kafkafs --wait=strict -o write
+    refuses_dropped_requests
+}
+
+@test "--wait=strict: a paused or stuck deletion succeeds, and its topic takes no plan or election" {
+    start_kafkafs --wait=strict
+    topic t '{"0":[1]}'
+    topic paused '{"0":[2]}'
+    topic stuck '{"0":[3]}'
+    echo paused >"$M/.state/brokers/2/deletion"
+    rm "$M/brokers/ids/3"
+    mkdir "$M"/admin/delete_topics/{paused,stuck}
+    refused "$EBUSY" put_line "$M/admin/reassign_partitions" "$(entries stuck 0 ',"replicas":[2]')"
+    refused "$EBUSY" put_line "$M/admin/preferred_replica_election" "$(entries stuck 0)"
+}
+
+@test "--wait=strict refuses a deletion while deletions are disabled, and cannot be combined with -o raw" {
+    new_cluster delete.topic.enable=false
+    exits 125 --wait=strict -o raw --run "$C" -- true
+    start_kafkafs --wait=strict
+    topic t '{"0":[1]}'
+    refused "$EPERM" delete_topic t
+}
+
 # ---- the topics file; stored_data.bats has the forms of its entries ----
 
 @test "the topics file is the same on each source, without internal topics, deletions and throttled replicas" {
@@ -112,6 +171,18 @@ config() {
     is "$(config t)" '{"min.cleanable.dirty.ratio":"0.5"}'
 }
 
+@test "both files of topics take bare values, quoted counts and a last comma, but config/topics/T does not" {
+    local file
+    start_kafkafs --wait
+    for file in topics create_topics; do
+        put_line "$M/.state/admin/$file" \
+            "{\"topics\":{\"$file\":{\"partitions\":\"2\",\"config\":{\"min.cleanable.dirty.ratio\":0.50,\"preallocate\":true}},}}"
+        has_json "$M/brokers/topics/$file/.data" '.partitions | length == 2'
+        is "$(config "$file")" '{"min.cleanable.dirty.ratio":"0.50","preallocate":"true"}'
+    done
+    refused "$EINVAL" put_line "$M/config/topics/topics" '{"version":1,"config":{"flush.ms":5}}'
+}
+
 @test "zk:// takes the topics file" {
     start_kafkafs
     topic t '{"0":[1]}'
@@ -150,6 +221,16 @@ config() {
     rm c
     run -22 perl -e 'unlink("a", "b") == 2 && open(F, ">", "b") or exit 1; syswrite(F, "invalid\n") or exit $!'
     is "$(echo *) $(config a) $(config b)" 'a b {"flush.ms":"5"} {"flush.ms":"5"}'
+}
+
+@test "a refused link restores the old value, and a program's cleanup after a refused write does not remove it" {
+    start_kafkafs --wait
+    put_line "$M/brokers/topics/t" '{"partitions":1,"config":{"flush.ms":"5"}}'
+    run -3 perl -e 'unlink($ARGV[0]) or exit 1; symlink("other", $ARGV[0]) or exit 3' "$M/config/topics/t"
+    is "$(config t)" '{"flush.ms":"5"}'
+    XDG_STATE_HOME=$W/state exits 1 -o write --run "kafka://$(<"$M/.state/bootstrap")" -- perl -e '$_ = "config/topics/t";
+        unlink && open(F, ">", $_) && !syswrite(F, "invalid\n") or exit 3; close(F); unlink or exit 4'
+    is "$(config t)" '{"flush.ms":"5"}'
 }
 
 @test "a held replacement leaves the old value until it is confirmed" {

@@ -131,13 +131,26 @@ source_has() {
     exits 0 --status --ignore=ignored "$LIVE"
 }
 
+@test "a limit ignores a group until its messages are older or more, and only a rule about groups takes one" {
+    local pair
+    begin
+    messages '3 hours ago'
+    group nightly 200
+    for pair in 4h:0 2h:1 300:0 299:1 soon:3; do
+        echo "group-stopped night* ${pair%:*}" >ignored
+        exits "${pair#*:}" --status --ignore=ignored "$LIVE"
+    done
+    echo 'disk-full 1 4h' >ignored
+    exits 3 --status --ignore=ignored "$LIVE"
+}
+
 # Hosted brokers have no quorum, so this is the only check of voter-absent.
 @test "an ignore file can name each rule" {
     dump_with >tree
     printf '%s -\n' cluster-unreachable no-controller broker-{unreachable,down} log-dir-offline \
         partition-{offline,under-min-isr,under-replicated} voter-absent disk-full certificate-expiring replica-missing \
         metadata deletion-{stuck,paused} move-stuck throttle-unused group-{overrun,behind,stopped} transaction-open \
-        config-pending offsets-topic-one-replica >ignored
+        config-pending offsets-topic-one-replica store-failed group-{unassigned,ahead} >ignored
     exits 0 --check --ignore=ignored tree
     # control: --check notices a name that is no rule
     echo 'no-such-rule -' >>ignored
@@ -184,6 +197,38 @@ source_has() {
     mount_has "${rows[@]}"
     source_has "$LIVE" "${rows[@]}"
     run -1 grep -E '^[a-z]+ [a-z-]+ (current|console-consumer-123) ' out
+}
+
+@test "group-unassigned and group-ahead, and messages without a timestamp" {
+    local rows=('warning group-unassigned partial' 'warning group-ahead ahead' 'unknown group-stopped undated')
+    begin
+    topic wide '{"0":[1],"1":[1]}'
+    echo 'wide * 0 50 2020-01-01T00:00:00Z' >"$M/.state/topics/wide/offsets"
+    mkdir "$M/.state/groups/partial"
+    echo 'wide 0 50' >"$M/.state/groups/partial/offsets"
+    echo 'app-1 app /127.0.0.1 wide-0' >"$M/.state/groups/partial/members"
+    messages '1 hour ago'
+    group ahead 500
+    group undated 200
+    echo 't 0 100 400 -' >"$M/.state/topics/t/offsets"
+    mount_has "${rows[@]}"
+    source_has "$LIVE" "${rows[@]}"
+}
+
+@test "store-failed: a removed store takes no write, and the mount stays readable" {
+    begin
+    rm -r "$C/metadata"
+    run ! topic first '{"0":[1]}'
+    refused "$EROFS" topic second '{"0":[1]}'
+    mount_has 'critical store-failed -'
+    is "$(assigned t 0)" 1,2,3
+}
+
+@test "a hosted broker that is down has the rule broker-down, and not metadata" {
+    begin
+    kill_broker 3
+    mount_has 'warning broker-down 3'
+    run -1 grep '^warning metadata ' out
 }
 
 @test "broker-unreachable" {

@@ -73,6 +73,20 @@ config() { field "$M/config/topics/$1" ".config[\"$2\"]"; }
     run -125 "$KAFKAFS" --name= --run "$LIVE" -- true
 }
 
+@test "--apply without --expect asks once, and exits with 1 after a no" {
+    mkdir repo
+    echo '{"topics":{"orders":{"config":{"flush.ms":"5"}},"new":{"partitions":1}}}' >repo/topics.json
+    open_terminal
+    enter '"$KAFKAFS" --apply $LIVE repo'
+    answers y/N n
+    sees 'outer 1>'
+    is "$(field "$M/.state/admin/topics" '.topics | map_values(.config)')" '{"orders":{}}'
+    enter '"$KAFKAFS" --apply $LIVE repo'
+    answers y/N y
+    sees 'outer 0>'
+    is "$(config orders flush.ms) $(cd "$M/brokers/topics" && echo *)" '5 new orders'
+}
+
 @test "a reason appears on the writer's terminal, but not in a file, and not with -o quiet" {
     local write='echo retention.ms=soon >>$W/mnt/config/topics/orders'
     open_terminal

@@ -242,6 +242,23 @@ END
     has_json out '.brokers | length == 3'
 }
 
+# How many of the daemon's descriptors are TCP sockets.
+tcp_sockets() {
+    getfattr --absolute-names -n system.sockprotoname "/proc/$DAEMON"/fd/* 2>/dev/null | grep -ac '"TCP' || true
+}
+
+@test "-o listen=none: the brokers work without an endpoint" {
+    start_kafkafs --wait -o listen=none
+    topic t '{"0":[1,2,3]}'
+    is "$(in_sync t 0)" 1,2,3
+    has_json "$M/brokers/ids/1" '.endpoints == []'
+    run -1 cat "$M/.state/bootstrap"
+    is "$(tcp_sockets)" 0
+    stop_kafkafs
+    start_kafkafs
+    [ "$(tcp_sockets)" -gt 0 ]
+}
+
 @test "-o uid, gid and umask" {
     start_kafkafs
     is "$(stat -c '%u %g %a' "$M/brokers")" "$(id -u) $(id -g) 755"
