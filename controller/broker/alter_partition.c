@@ -19,30 +19,44 @@ static bool is_alive(const struct broker *b, const struct isr_follower *f)
     return metadata_cache_has_broker(b->metadata, f->id) && (by_request(b) || read_broker_epoch(b, f->id) == f->epoch);
 }
 
-/* The set that is asked for is the held one and every follower that is alive. A proposal whose answer was lost is
- * made again as it was, so that the controller can see that it has done it. False: nobody is alive any more. */
+static bool is_leaving(const struct isr_upkeep *u, int32_t id)
+{
+    for (guint i = 0; i < u->followers->len; i++) {
+        const struct isr_follower *f = &g_array_index(u->followers, struct isr_follower, i);
+        if (f->id == id)
+            return f->leaves;
+    }
+    return false;
+}
+
+/* The set that is asked for is the held one, less those that leave, and every follower that is alive. A proposal whose
+ * answer was lost is made again as it was, so that the controller can see that it has done it. False: nobody is alive
+ * any more. */
 static bool make_proposal(const struct broker *b, const struct replica *r)
 {
     struct isr_upkeep *u = r->upkeep;
     g_autofree int32_t *ids = NULL;
-    uint32_t n = r->isr->n;
+    uint32_t n = 0;
 
     if (u->new_isr)
         return true;
-    ids = g_new(int32_t, n + u->followers->len);
-    int64_t *epochs = g_new(int64_t, n + u->followers->len);
-    for (uint32_t i = 0; i < n; i++) {
-        ids[i] = r->isr->id[i];
-        epochs[i] = ids[i] == b->id ? b->epoch : -1;
+    ids = g_new(int32_t, r->isr->n + u->followers->len);
+    int64_t *epochs = g_new(int64_t, r->isr->n + u->followers->len);
+    for (uint32_t i = 0; i < r->isr->n; i++) {
+        if (is_leaving(u, r->isr->id[i]))
+            continue;
+        ids[n] = r->isr->id[i];
+        epochs[n++] = r->isr->id[i] == b->id ? b->epoch : -1;
     }
+    uint32_t n_kept = n;
     for (guint i = 0; i < u->followers->len; i++) {
         const struct isr_follower *f = &g_array_index(u->followers, struct isr_follower, i);
-        if (!is_alive(b, f))
+        if (f->leaves || !is_alive(b, f))
             continue;
         ids[n] = f->id;
         epochs[n++] = f->epoch;
     }
-    if (n == r->isr->n) {
+    if (n == n_kept && n == r->isr->n) {
         g_free(epochs);
         return false;
     }
@@ -167,7 +181,8 @@ static bool partition_answered(struct broker *b, const struct alter_partition *p
     }
     b->env->event(b->env->ctx, "broker %d %s-%d isr change refused: %s", b->id, r->topic->name, r->partition,
             kafka_error_name(p->error));
-    if (p->error == KERR_FENCED_LEADER_EPOCH) {
+    /* With -o norepair, no new epoch follows an outdated version, so every further proposal would be refused too. */
+    if (p->error == KERR_FENCED_LEADER_EPOCH || (p->error == KERR_INVALID_UPDATE_VERSION && b->env->norepair)) {
         isr_fenced(b, r);
         return true;
     }

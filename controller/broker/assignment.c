@@ -53,6 +53,9 @@ void assignments_check(struct broker *b, struct request_work *w)
         struct replica *r = replica_manager_find(&b->rm, s->topic->name, s->partition);
         if (!r || r->role == REPLICA_OFFLINE || !begins_assignment(r, s))
             continue;
+        /* Kafka goes on refusing the new topic until it restarts, even if the old directory was removed meanwhile. */
+        if (b->env->norepair && r->dir >= 0 && topic_ids_differ(r->topic->id, s->topic->id))
+            continue;
         r->topic_czxid = s->topic->czxid;
         /* An empty directory must never take the place of one with messages, which may only have been renamed. */
         if (full_logs_seen(b->env->full_logs, s->topic->name, s->partition))

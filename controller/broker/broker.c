@@ -257,6 +257,11 @@ int32_t broker_controller_id(const struct broker *b)
     return b->controller_id;
 }
 
+bool broker_repairs(const struct broker *b)
+{
+    return !b->env->norepair;
+}
+
 bool broker_dir_online(const struct broker *b, int dir)
 {
     return b->rm.dirs[dir].online;
@@ -275,7 +280,8 @@ static void fill_view(const struct replica *r, struct replica_view *ret)
             .dir = r->dir,
             .leader_epoch = r->leader_epoch,
             .partition_epoch = r->partition_epoch,
-            .isr = r->isr};
+            .isr = r->isr,
+            .replicas = r->replicas};
 }
 
 bool broker_replica(const struct broker *b, const char *topic, int32_t partition, struct replica_view *ret)

@@ -167,6 +167,8 @@ void replica_change_role(struct broker *b, struct replica *r, enum replica_role 
 void replica_remove(struct broker *b, struct replica *r); /* frees it */
 /* Its directory in that log dir, newly allocated. */
 char *replica_path(const struct broker *b, int dir, const char *topic, int32_t partition);
+/* Returns whether the directory of an earlier topic stays in the place of a new topic's replica, as in Kafka. */
+bool keeps_earlier_directories(const struct broker *b);
 
 /* ---- read_tree.c ---- */
 int32_t read_controller_epoch(const struct broker *b);               /* 0: there is none */
@@ -217,6 +219,8 @@ GArray *fetch_list_new(void);
 void fetch_list_free(GArray *list);
 /* Queues a fetch of a follower that is out of sync. */
 void fetch_add(struct broker *b, struct replica *r);
+/* Tells the leader of this state that this broker has refused it. */
+void fetch_add_refusal(struct broker *b, const struct partition_state *s);
 void fetch_flush(struct broker *b, gen_t gen);
 void fetch_set_out_of_sync(struct broker *b, struct replica *r, bool out);
 /* All followers that are out of sync; `leader` -1: of any. */

@@ -74,6 +74,16 @@ void fetch_add(struct broker *b, struct replica *r)
     g_array_append_val(request_to(b, r->leader)->partitions, f);
 }
 
+void fetch_add_refusal(struct broker *b, const struct partition_state *s)
+{
+    struct fetch_partition f = {.partition = s->partition, .leader_epoch = s->leader_epoch, .refused = true};
+
+    if (s->leader == b->id || !metadata_cache_has_broker(b->metadata, s->leader))
+        return;
+    f.topic = topic_ref_ref(s->topic);
+    g_array_append_val(request_to(b, s->leader)->partitions, f);
+}
+
 void fetch_flush(struct broker *b, gen_t gen)
 {
     if (b->fetches->len == 0)

@@ -61,6 +61,7 @@ void broker_fetch(struct broker *b, const struct fetch_request *request, gen_t g
     for (guint i = 0; i < request->partitions->len; i++) {
         const struct fetch_partition *p = &g_array_index(request->partitions, struct fetch_partition, i);
         struct replica *r = replica_manager_find(&b->rm, p->topic->name, p->partition);
+        f.leaves = p->refused;
         bool same_topic = r && !topic_ids_differ(r->topic->id, p->topic->id);
         if (same_topic && r->role == REPLICA_LEADER && r->leader_epoch == p->leader_epoch)
             isr_add_follower(b, r, &f, gen);
@@ -72,6 +73,10 @@ void broker_fetch(struct broker *b, const struct fetch_request *request, gen_t g
 
 void isr_became_leader(struct broker *b, struct replica *r, gen_t gen)
 {
+    /* With -o norepair, the controller leaves members that are no replicas in the ISR. They never fetch. */
+    for (uint32_t i = 0; b->env->norepair && i < r->isr->n; i++)
+        if (!broker_ids_contain(r->replicas, r->isr->id[i]))
+            isr_add_follower(b, r, &(struct isr_follower){.id = r->isr->id[i], .epoch = -1, .leaves = true}, gen);
     if (g_hash_table_size(b->isr.early) == 0)
         return;
     g_autofree char *key = g_strdup_printf("%s-%d", r->topic->name, r->partition);

@@ -2,8 +2,9 @@
  * The in-sync set of a partition, kept up by its leader (kafka.cluster.Partition.maybeExpandIsr).
  *
  * No data moves here, so a follower that has applied the leader's epoch has caught up, and its leader proposes it: to
- * the controller (alter_partition.c), or by a write of its own (isr_write.c). Sets only grow here. What makes them
- * smaller, a dead broker or a failed log dir, is seen by the controller.
+ * the controller (alter_partition.c), or by a write of its own (isr_write.c). What makes a set smaller, a dead broker
+ * or a failed log dir, is seen by the controller. Only with -o norepair can a running member fail to follow, and the
+ * leader then proposes a set without it (maybeShrinkIsr).
  */
 #include "controller/broker/isr.h"
 
@@ -78,19 +79,27 @@ bool isr_is_kept(const struct broker *b, const struct replica *r)
     return full_logs_possible(b->env->full_logs, r->topic->name, r->partition, r->replicas);
 }
 
-static bool any_follower_alive(const struct broker *b, const struct isr_upkeep *u)
+static bool has_anything_to_propose(const struct broker *b, const struct isr_upkeep *u)
 {
-    for (guint i = 0; i < u->followers->len; i++)
-        if (metadata_cache_has_broker(b->metadata, g_array_index(u->followers, struct isr_follower, i).id))
+    for (guint i = 0; i < u->followers->len; i++) {
+        const struct isr_follower *f = &g_array_index(u->followers, struct isr_follower, i);
+        if (f->leaves || metadata_cache_has_broker(b->metadata, f->id))
             return true;
+    }
     return false;
+}
+
+/* Returns whether this set already has the follower that is to join, or lacks the one that is to leave. */
+static bool is_reflected(const struct isr_follower *f, const struct broker_ids *isr)
+{
+    return broker_ids_contain(isr, f->id) != f->leaves;
 }
 
 void isr_queue(struct broker *b, struct replica *r, gen_t gen)
 {
     struct isr_upkeep *u = r->upkeep;
 
-    if (u->state != UPKEEP_WAITING || !any_follower_alive(b, u))
+    if (u->state != UPKEEP_WAITING || !has_anything_to_propose(b, u))
         return;
     g_assert(!u->held);
     u->gen = gen;
@@ -103,7 +112,8 @@ void isr_add_follower(struct broker *b, struct replica *r, const struct isr_foll
 {
     struct isr_upkeep *u = r->upkeep;
 
-    if (r->fenced || broker_ids_contain(r->isr, f->id) || !broker_ids_contain(r->replicas, f->id) || isr_is_kept(b, r))
+    if (r->fenced || is_reflected(f, r->isr) || (!f->leaves && !broker_ids_contain(r->replicas, f->id)) ||
+            isr_is_kept(b, r))
         return;
     if (!u) {
         u = r->upkeep = g_new0(struct isr_upkeep, 1);
@@ -165,7 +175,7 @@ void isr_committed(struct broker *b, struct replica *r, struct broker_ids *isr, 
         g_string_append_printf(text, "%s%d", i ? "," : "", isr->id[i]);
     b->env->event(b->env->ctx, "broker %d %s-%d isr %s", b->id, r->topic->name, r->partition, text->str);
     for (guint i = 0; i < u->followers->len; i++)
-        if (broker_ids_contain(isr, g_array_index(u->followers, struct isr_follower, i).id))
+        if (is_reflected(&g_array_index(u->followers, struct isr_follower, i), isr))
             g_array_remove_index(u->followers, i--);
     propose_others(b, r, gen);
 }
@@ -174,8 +184,8 @@ static bool was_proposed(const struct isr_upkeep *u, const struct isr_follower *
 {
     for (uint32_t i = 0; i < u->new_isr->n; i++)
         if (u->new_isr->id[i] == f->id)
-            return u->new_isr_epochs[i] == f->epoch;
-    return false;
+            return !f->leaves && u->new_isr_epochs[i] == f->epoch;
+    return f->leaves;
 }
 
 /* One of the followers that were proposed may be to blame, and the others must not wait for it. */

@@ -2,10 +2,11 @@
 /* In-sync sets: what isr.c, followers.c, alter_partition.c and isr_write.c share. Not for others. */
 #include "controller/broker/broker_core.h"
 
-/* A follower that has fetched with the leader's epoch and is not in the ISR. */
+/* A follower that has fetched with the leader's epoch and is not in the ISR, or a member that must leave the ISR. */
 struct isr_follower {
     int32_t id;
     int64_t epoch;
+    bool leaves; /* only with -o norepair */
 };
 
 /* What a leader knows about its followers that are out of sync. */

@@ -25,7 +25,7 @@ static bool is_in_tree(const struct broker *b, const struct topic_ref *topic)
  * until the next epoch. */
 static bool is_later_state(const struct broker *b, const struct replica *r, const struct partition_state *s)
 {
-    if (!r || r->leader_epoch == LEADER_EPOCH_NONE || s->leader != r->leader ||
+    if (b->env->norepair || !r || r->leader_epoch == LEADER_EPOCH_NONE || s->leader != r->leader ||
             s->partition_epoch <= r->partition_epoch)
         return false;
     return r->role == REPLICA_LEADER ||
@@ -58,8 +58,9 @@ static enum kafka_error choose_action(
     if (r && ids_differ(r, s)) {
         /* The topic is new. Its predecessor was removed by hand, or this replica was moved away while the broker was
          * down. What is left of it is set aside and not adopted. The request that said "new" may be lost with its
-         * controller, so the tree is asked. With -o adopt everything stays in its place, and the answer is Kafka's. */
-        if (full_logs_adopt(b->env->full_logs) || (!s->is_new && !is_in_tree(b, s->topic)))
+         * controller, so the tree is asked. With -o adopt or -o norepair everything stays in its place, and the
+         * answer is Kafka's. */
+        if (keeps_earlier_directories(b) || (!s->is_new && !is_in_tree(b, s->topic)))
             return KERR_INCONSISTENT_TOPIC_ID;
         held = LEADER_EPOCH_NONE;
     }
@@ -145,7 +146,10 @@ static void start_one(struct broker *b, struct request_work *w, uint32_t index)
     enum item_action action;
     enum kafka_error error = choose_action(b, r, s, &action);
 
-    if (error == KERR_FENCED_LEADER_EPOCH || error == KERR_NOT_LEADER_OR_FOLLOWER) {
+    bool is_fenced = error == KERR_FENCED_LEADER_EPOCH || error == KERR_NOT_LEADER_OR_FOLLOWER;
+    if (b->env->norepair && (is_fenced || error == KERR_INCONSISTENT_TOPIC_ID))
+        fetch_add_refusal(b, s);
+    if (is_fenced) {
         control_response_fence(w->response, index, error, r->leader_epoch);
         return;
     }
@@ -250,7 +254,9 @@ static void finish_one(struct broker *b, struct request_work *w, struct work_ite
     }
     /* This broker has heard of its own change before the request came. In a later leader epoch a lower number is
      * no older state: somebody removed the node, and its versions began anew. (Kafka skips that state, too.) */
-    bool older = s->leader_epoch == r->leader_epoch && s->partition_epoch < r->partition_epoch;
+    bool older = (s->leader_epoch == r->leader_epoch || b->env->norepair) && s->partition_epoch < r->partition_epoch;
+    if (older && s->leader_epoch > r->leader_epoch)
+        fetch_add_refusal(b, s);
     if (item->action == RECORD_ID || older)
         return;
     if (item->action == MAKE_LOG_ONLY) {

@@ -1,5 +1,6 @@
 /* What a broker finds in its log dirs, and what becomes of it (LogManager.loadLogs, handleLogDirFailure). */
 #include "controller/broker/broker_core.h"
+#include "controller/kafka/repairs.h"
 #include "controller/kafka/znodes.h"
 #include <errno.h>
 #include <string.h>
@@ -77,8 +78,8 @@ static void loading_done(struct broker *b, struct request_work *w, struct work_i
         b->env->error(b->env->ctx, -task->err, path,
                 "belongs to another topic of the same name, and could not be renamed with the suffix -stray");
     else
-        b->env->error(
-                b->env->ctx, 0, path, "belongs to another topic of the same name; renamed with the suffix -stray");
+        b->env->error(b->env->ctx, 0, path, "belongs to another topic of the same name; %s",
+                repair_warning(REPAIR_DIRECTORY));
     if (!batch->failed)
         replica_remove(b, item->replica);
 }
@@ -97,7 +98,7 @@ void loading_start(struct broker *b, struct request_work *w)
             continue;
         if (!topic_ids_differ(id_in_tree(b, ids, r->topic->name), r->topic->id))
             continue;
-        if (full_logs_adopt(b->env->full_logs)) {
+        if (keeps_earlier_directories(b)) {
             g_autofree char *path = replica_path(b, r->dir, r->topic->name, r->partition);
             b->env->error(
                     b->env->ctx, 0, path, "belongs to another topic of the same name; left in place and not used");

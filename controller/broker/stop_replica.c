@@ -30,13 +30,15 @@ static enum kafka_error refusal_of(const struct broker *b, const struct pending_
     return s->leader_epoch < r->leader_epoch ? KERR_FENCED_LEADER_EPOCH : KERR_NONE;
 }
 
-/* The task has the id of the topic that is to go, so that the disk does not delete the directory of another one. */
-static void add_task(struct request_work *w, int dir, guint item, const struct stop_replica_state *s, bool future)
+/* The task has the id of the topic that is to go, so that the disk does not delete the directory of another one.
+ * Kafka, and so -o norepair, deletes the directory of this name whatever its id. */
+static void add_task(const struct broker *b, struct request_work *w, int dir, guint item,
+        const struct stop_replica_state *s, bool future)
 {
     struct log_task *t = request_work_task(w, DISK_DELETE, dir, item);
 
     t->future = future;
-    if (*s->topic->id && strcmp(t->topic->id, s->topic->id) != 0) {
+    if (!b->env->norepair && *s->topic->id && strcmp(t->topic->id, s->topic->id) != 0) {
         topic_ref_unref(t->topic);
         t->topic = topic_ref_ref(s->topic);
     }
@@ -63,9 +65,9 @@ static void start_one(struct broker *b, struct request_work *w, uint32_t index)
     replica_forget_state(r);
     request_work_add(w, index, r, DELETE_LOG);
     if (r->dir >= 0)
-        add_task(w, r->dir, w->items->len - 1, s, false);
+        add_task(b, w, r->dir, w->items->len - 1, s, false);
     if (r->future_dir >= 0)
-        add_task(w, r->future_dir, w->items->len - 1, s, true);
+        add_task(b, w, r->future_dir, w->items->len - 1, s, true);
 }
 
 static void task_done(struct broker *b, struct request_work *w, struct work_item *item, const struct log_task *task,

@@ -11,6 +11,11 @@ static void look_at_moved(struct broker *b, const struct partition_state *s)
 
     if (!of_now || strcmp(r->topic->id, s->topic->id) != 0 || broker_ids_contain(s->replicas, b->id))
         return;
+    /* A move raises the leader epoch, and takes this broker out of the ISR. Otherwise the assignment was edited. */
+    bool is_edited = s->leader != LEADER_DURING_DELETE &&
+                     (s->leader_epoch == r->leader_epoch || s->leader == b->id || broker_ids_contain(s->isr, b->id));
+    if (is_edited && b->env->norepair)
+        return;
     r->assigned = false;
     if (r->role != REPLICA_LEADER && r->role != REPLICA_FOLLOWER)
         return;

@@ -13,8 +13,9 @@ static bool is_eligible(
     int32_t id = a->new_isr->id[i];
     const struct broker *b = context_broker(&c->ctx, id);
     int64_t epoch = a->new_isr_epochs ? a->new_isr_epochs[i] : -1;
-    return broker_ids_contain(p->replicas, id) && replica_is_online(&c->ctx, p, id) &&
-           (epoch == -1 || epoch == b->epoch);
+    /* Kafka does not check the assignment. A leader that has ignored an edit of it still proposes its old replicas. */
+    bool is_assigned = broker_ids_contain(p->replicas, id) || c->env.norepair;
+    return is_assigned && replica_is_online(&c->ctx, p, id) && (epoch == -1 || epoch == b->epoch);
 }
 
 static bool all_eligible(const struct controller *c, const struct partition *p, const struct alter_partition *a)
@@ -119,7 +120,9 @@ static void alter_partitions(struct controller *c, struct broker_request *r, GPt
             plan_write(c, p, a, writes);
             g_array_append_val(of, i);
         } else if (a->error == KERR_INVALID_UPDATE_VERSION && !deletion_decides(p->topic)) {
-            g_ptr_array_add(behind, p);
+            if (partition_is_repaired(c, REPAIR_LEADER_EPOCH, p)) {
+                g_ptr_array_add(behind, p);
+            }
         } else if (a->error == KERR_INELIGIBLE_REPLICA && isr_has_non_replicas(p)) {
             g_ptr_array_add(strange, p);
         } else if (a->error == KERR_NOT_CONTROLLER) {

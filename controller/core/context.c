@@ -157,6 +157,7 @@ void context_init(struct context *x)
             .topics = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, free_topic),
             .topic_ids = g_hash_table_new(g_str_hash, g_str_equal),
             .deletions = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, free_deletion),
+            .removed_partitions = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
             .interned = g_hash_table_new_full(hash_broker_ids, equal_broker_ids, unref_broker_ids, NULL),
             .interned_limit = 64,
     };
@@ -172,6 +173,7 @@ void context_clear(struct context *x)
     g_hash_table_unref(x->topic_ids);
     g_hash_table_unref(x->topics);
     g_hash_table_unref(x->deletions);
+    g_hash_table_unref(x->removed_partitions);
     broker_ids_unref(x->none);
     g_hash_table_unref(x->interned);
     *x = (struct context){0};

@@ -97,7 +97,9 @@ struct context {
     GHashTable *topics;    /* name -> struct topic */
     GHashTable *topic_ids; /* id -> struct topic */
     GHashTable *deletions; /* name -> struct deletion */
-    GHashTable *interned;  /* set of struct broker_ids */
+    /* The paths of the states (a set) of partitions that had a leader before their topic was removed by hand. */
+    GHashTable *removed_partitions;
+    GHashTable *interned; /* set of struct broker_ids */
     guint interned_limit;
     struct broker_ids *none; /* the empty list */
     size_t n_partitions, n_waiting /* NewPartition or OfflinePartition */;

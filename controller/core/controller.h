@@ -23,6 +23,7 @@ struct controller_env {
     void *ctx;
     struct dialect dialect;
     struct full_logs *full_logs; /* NULL: no log of the cluster holds messages */
+    bool norepair;               /* -o norepair: controller/kafka/repairs.h */
     /* ---- reads, of what is durable ---- */
     /* ZOK or ZNONODE; either result may be NULL if not wanted. */
     int (*get)(void *ctx, const char *path, struct bytes **ret_data, struct zstat *ret_stat);

@@ -85,8 +85,10 @@ static void mark_those_that_stayed(struct controller *c, const GArray *replicas)
         const struct replica_of *r = &g_array_index(replicas, struct replica_of, i);
         if (replica_get_state(r->p, r->broker) != REPLICA_DELETION_STARTED) {
             struct topic *t = r->p->topic;
-            deletion_mark_ineligible(
-                    c, t, g_strdup_printf("the state of %s-%d could not be written", t->ref->name, r->p->id));
+            const char *why = partition_state_is_missing(c, r->p)
+                                      ? "was removed, so it takes a new controller (rm controller)"
+                                      : "could not be written";
+            deletion_mark_ineligible(c, t, g_strdup_printf("the state of %s-%d %s", t->ref->name, r->p->id, why));
         }
     }
 }
@@ -158,6 +160,9 @@ static bool is_done(const struct topic *t)
 static void look_at(struct controller *c, struct deletion *d, GPtrArray *complete, GArray *retry, GPtrArray *begin)
 {
     struct topic *t = context_topic(&c->ctx, d->name);
+    if (t && !topic_is_there(c, t)) {
+        return; /* The TopicChange that follows ends the deletion. The name may belong to a new topic by now. */
+    }
     if (is_done(t)) {
         g_ptr_array_add(complete, g_strdup(d->name));
         return;

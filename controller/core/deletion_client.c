@@ -7,6 +7,7 @@
 #include "controller/core/deletion.h"
 #include "controller/core/nodes.h"
 #include "controller/core/request_batch.h"
+#include "controller/kafka/lookup.h"
 
 #define DELETE_ATTEMPTS 8
 
@@ -23,7 +24,8 @@ struct plan_of_topic {
     struct controller *c;
     GPtrArray *txns;
     struct txn *txn;
-    const char *mark; /* NULL: the deletion has begun, with or without its mark */
+    const char *mark;          /* NULL: the deletion goes on with or without its mark */
+    const struct topic *topic; /* NULL: only its configuration and mark are left */
 };
 
 static void begin_txn(struct plan_of_topic *plan)
@@ -33,6 +35,9 @@ static void begin_txn(struct plan_of_topic *plan)
     /* Until then the mark can be taken back, and what has the name may be a topic that was made since. */
     if (plan->mark) {
         txn_check(plan->txn, plan->mark, -1);
+    }
+    if (plan->topic) {
+        require_topic(plan->txn, plan->topic);
     }
 }
 
@@ -55,7 +60,10 @@ static void plan_topic(struct controller *c, GPtrArray *txns, struct job *job)
 {
     static const char *const parents[] = {"/brokers/topics/", "/config/topics/", "/admin/delete_topics/"};
     g_autofree char *mark = g_strconcat("/admin/delete_topics/", job->name, NULL);
-    struct plan_of_topic plan = {.c = c, .txns = txns, .mark = deletion_find(c, job->name)->started ? NULL : mark};
+    struct plan_of_topic plan = {.c = c, .txns = txns, .topic = context_topic(&c->ctx, job->name)};
+    if (!deletion_find(c, job->name)->started && !(plan.topic && c->env.norepair)) {
+        plan.mark = mark;
+    }
     char *paths[G_N_ELEMENTS(parents)];
     bool exists[G_N_ELEMENTS(parents)];
     begin_txn(&plan);
@@ -134,8 +142,10 @@ void deletion_client_delete_markers(struct controller *c, GPtrArray *names)
 bool deletion_client_has_begun(struct controller *c, const char *name)
 {
     g_autofree char *path = g_strconcat("/admin/delete_topics/", name, NULL);
-    struct zstat stat;
-    return c->env.get(c->env.ctx, path, NULL, &stat) == ZOK && stat.version > 0;
+    g_autofree char *path_of_topic = topic_path(name);
+    struct zstat marker, topic = {0};
+    c->env.get(c->env.ctx, path_of_topic, NULL, &topic);
+    return c->env.get(c->env.ctx, path, NULL, &marker) == ZOK && marker_shows_start(&marker, &topic);
 }
 
 /* Writes the mark as it is: its version says that the deletion has begun. NULL: the mark is gone. */
@@ -161,7 +171,7 @@ void deletion_client_take_marks(struct controller *c, GPtrArray *topics, int *rc
         const char *name = ((struct topic *)topics->pdata[i])->ref->name;
         bool begun = deletion_client_has_begun(c, name);
         struct txn *txn = begun ? NULL : take_mark(c, name);
-        rcs[i] = begun ? ZOK : ZNONODE;
+        rcs[i] = begun || c->env.norepair ? ZOK : ZNONODE; /* Kafka goes on without the mark. */
         if (txn) {
             of[txns->len] = i;
             g_ptr_array_add(txns, txn);

@@ -6,10 +6,10 @@
 #include "controller/core/request_batch.h"
 #include "controller/core/state_machines.h"
 
-static bool marker_exists(struct controller *c, const char *name)
+static bool read_marker(struct controller *c, const char *name, struct zstat *ret)
 {
     g_autofree char *path = g_strconcat("/admin/delete_topics/", name, NULL);
-    return c->env.get(c->env.ctx, path, NULL, NULL) == ZOK;
+    return c->env.get(c->env.ctx, path, NULL, ret) == ZOK;
 }
 
 /* ---- a request that is taken back ---- */
@@ -60,10 +60,17 @@ static void take_up_again(struct controller *c, struct topic *t)
     reassignment_resume_all(c, none);
 }
 
-/* A mark can only be removed before the deletion has begun. */
+/* Unless the mount has -o norepair, a mark can only be removed before the deletion has begun, or after its topic. */
 static void marker_removed(struct controller *c, struct deletion *d)
 {
     struct topic *t = context_topic(&c->ctx, d->name);
+    g_autofree char *path = g_strconcat("/admin/delete_topics/", d->name, NULL);
+    if (t && !topic_is_there(c, t)) {
+        return; /* The TopicChange that follows ends the deletion. */
+    }
+    if (t && !controller_repairs(c, REPAIR_WITHDRAWAL, path)) {
+        return;
+    }
     emit(c, "topic %s deletion withdrawn", d->name);
     deletion_forget(c, d);
     if (t) {
@@ -72,36 +79,56 @@ static void marker_removed(struct controller *c, struct deletion *d)
 }
 
 /* A topic may be there and not be known yet: its TopicChange is still queued behind this event. It is taken in first,
- * or the request would be refused as one for a topic that does not exist. */
+ * or the request would be refused as one for a topic that does not exist. Likewise, the topic that is known may have
+ * been removed or replaced. */
 static void take_in_new_topics(struct controller *c, const GPtrArray *requests)
 {
     g_autoptr(GHashTable) new = g_hash_table_new(g_str_hash, g_str_equal);
     for (guint i = 0; i < requests->len; i++) {
-        if (!context_topic(&c->ctx, requests->pdata[i])) {
+        const struct topic *t = context_topic(&c->ctx, requests->pdata[i]);
+        if (!t || !topic_is_there(c, t)) {
             g_hash_table_add(new, requests->pdata[i]);
         }
     }
     topic_change(c, new);
 }
 
+/* At each change, Kafka takes every mark for a request, also one that an earlier topic of the name has left behind. */
+static void add_all_markers(struct controller *c, GHashTable *names)
+{
+    g_autoptr(GPtrArray) markers = c->env.children(c->env.ctx, "/admin/delete_topics");
+    for (guint i = 0; markers && i < markers->len; i++) {
+        if (!deletion_find(c, markers->pdata[i])) {
+            g_hash_table_add(names, g_strdup(markers->pdata[i]));
+        }
+    }
+}
+
 void topic_deletion(struct controller *c, GHashTable *names)
 {
+    if (c->env.norepair) {
+        add_all_markers(c, names);
+    }
     g_autoptr(GPtrArray) sorted = text_sorted_keys(names);
     g_autoptr(GPtrArray) requests = g_ptr_array_new();
     g_autoptr(GPtrArray) good = g_ptr_array_new();
     g_autoptr(GPtrArray) refused = g_ptr_array_new();
     for (guint i = 0; i < sorted->len; i++) {
         struct deletion *d = deletion_find(c, sorted->pdata[i]);
-        bool wanted = marker_exists(c, sorted->pdata[i]);
+        struct zstat marker;
+        bool wanted = read_marker(c, sorted->pdata[i], &marker);
         if (d && !wanted) {
             marker_removed(c, d);
-        } else if (!d && wanted) {
+        } else if (wanted && (marker.version == 0 || c->env.norepair)) { /* A restored mark is no new request. */
             g_ptr_array_add(requests, sorted->pdata[i]);
         }
     }
     take_in_new_topics(c, requests);
     for (guint i = 0; i < requests->len; i++) {
         const char *name = requests->pdata[i];
+        if (deletion_find(c, name)) {
+            continue;
+        }
         int err = !context_topic(&c->ctx, name) ? ENOENT : deletion_enabled(c) ? 0 : EPERM;
         g_ptr_array_add(err ? refused : good, requests->pdata[i]);
         if (err) {

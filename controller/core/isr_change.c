@@ -108,6 +108,22 @@ static void adopt(struct controller *c, struct partition *p, struct leader_and_i
     }
 }
 
+/* Before 2.7, a leader writes its in-sync set itself. */
+static bool is_by_leader(const struct controller *c, const struct partition *p, const struct leader_and_isr *now)
+{
+    return !broker_config_ibp_at_least(c->config, 2, 7, 2) && p->has_leadership &&
+           now->leader == p->leadership.leader && now->leader_epoch == p->leadership.leader_epoch;
+}
+
+/* Kafka's controller does not watch the states. It finds an edit when it next changes that state, or is replaced. */
+static bool is_to_adopt(struct controller *c, const struct partition *p, const struct leader_and_isr *now)
+{
+    if (p->has_leadership && p->leadership.partition_epoch == now->partition_epoch) {
+        return false; /* known already */
+    }
+    return is_by_leader(c, p, now) || state_is_copied(now) || partition_is_repaired(c, REPAIR_STATE, p);
+}
+
 void partition_state_change(struct controller *c, GHashTable *names)
 {
     g_autoptr(GPtrArray) sorted = text_sorted_keys(names);
@@ -125,8 +141,8 @@ void partition_state_change(struct controller *c, GHashTable *names)
             }
             continue;
         }
-        if (p->has_leadership && p->leadership.partition_epoch == now.partition_epoch) {
-            leader_and_isr_clear(&now); /* known already */
+        if (!is_to_adopt(c, p, &now)) {
+            leader_and_isr_clear(&now);
             continue;
         }
         adopt(c, p, &now, same_leader);

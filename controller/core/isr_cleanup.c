@@ -4,6 +4,7 @@
 #include "controller/core/nodes.h"
 #include "controller/core/request_batch.h"
 #include "controller/core/state_machines.h"
+#include "controller/kafka/lookup.h"
 
 /* If no replica is in sync, only the others have the data, and they stay. */
 static bool any_to_expel(const struct partition *p, const struct broker_ids *isr)
@@ -31,13 +32,20 @@ static void expel(struct controller *c, const struct partition *p, struct leader
 /* ---- which, and when ---- */
 
 struct expulsion {
-    bool stop;       /* those that are out are told to delete their replica */
-    GPtrArray *done; /* partitions that were cleaned */
+    bool stop;         /* those that are out are told to delete their replica */
+    GPtrArray *done;   /* partitions that were cleaned */
+    GHashTable *moves; /* reassignment_targets() of the plan */
 };
 
 static bool expel_now(struct controller *c, struct partition *p, int rc, struct leader_and_isr *l, void *arg)
 {
+    const struct expulsion *x = arg;
     if (rc != ZOK || !any_to_expel(p, l->isr) || partition_has_messages(c, p)) {
+        return false;
+    }
+    /* The members that a move has dropped are left by a controller that died, and not by an edit. */
+    g_autofree char *name = partition_name(p->topic->ref->name, p->id);
+    if (!g_hash_table_contains(x->moves, name) && !partition_is_repaired(c, REPAIR_ISR, p)) {
         return false;
     }
     expel(c, p, l);
@@ -59,7 +67,12 @@ static void expelled(struct controller *c, struct partition *p, struct leader_an
 
 static GPtrArray *expel_from(struct controller *c, GPtrArray *partitions, bool stop)
 {
-    struct expulsion x = {stop, g_ptr_array_new()};
+    g_autoptr(Bytes) plan = NULL;
+    if (partitions->len > 0) {
+        c->env.get(c->env.ctx, REASSIGN_PARTITIONS, &plan, NULL);
+    }
+    g_autoptr(GHashTable) moves = reassignment_targets(plan);
+    struct expulsion x = {stop, g_ptr_array_new(), moves};
     rewrite_partition_states(c, partitions, &(struct rewrite){expel_now, expelled, &x});
     return x.done;
 }

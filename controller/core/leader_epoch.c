@@ -1,7 +1,7 @@
 /* Leader epochs, and how they are raised. The tree keeps them. If somebody removes or rewrites a state, the next epoch
  * may be below what brokers have seen, and they refuse it, since an epoch has one leader. In Kafka the partition is
  * then stuck until its brokers are started again. Here they answer with the epoch that they have, and the controller
- * goes on above it. */
+ * goes on above it, unless the mount has -o norepair. */
 #include "controller/core/nodes.h"
 #include "controller/core/request_batch.h"
 #include "controller/core/state_machines.h"
@@ -56,6 +56,9 @@ void leader_epoch_shown(struct controller *c, struct partition *p, int32_t broke
         return; /* raised meanwhile */
     }
     emit(c, "partition %s-%d broker %d has leader epoch %d", p->topic->ref->name, p->id, broker, epoch);
+    if (!deletion_decides(p->topic) && !partition_is_repaired(c, REPAIR_LEADER_EPOCH, p)) {
+        return;
+    }
     p->shown_epoch = MAX(p->shown_epoch, epoch);
     if (p->leadership.leader_epoch == INT32_MAX) {
         g_autofree char *path = partition_state_path(p);

@@ -19,6 +19,10 @@ bool is_of_later_controller(const struct controller *c, const struct leader_and_
 void give_way(struct controller *c, const struct partition *p, const struct leader_and_isr *l);
 /* A partition state that this controller may go on from. Gives way to a later one: ZBADVERSION. */
 int read_valid_partition_state(struct controller *c, const struct partition *p, struct leader_and_isr *ret);
+/* controller_repairs() for the partition's state. */
+bool partition_is_repaired(struct controller *c, enum repair repair, const struct partition *p);
+/* Returns whether this is what a mount stores for a copied state (namespace/copied.c), which nobody has led yet. */
+bool state_is_copied(const struct leader_and_isr *l);
 /* It has not been written yet, or somebody has removed it. */
 bool partition_state_is_missing(struct controller *c, const struct partition *p);
 /* `l` is what the tree has now, read or written: into memory, unless this controller has moved. Takes its isr over. */
@@ -63,6 +67,8 @@ struct partition *topic_load_partition(struct controller *c, struct topic *t, co
 void give_topic_id(struct controller *c, struct topic *t);
 /* Is its node still the one that the context knows? Removed and made again counts as another topic. */
 bool topic_is_there(struct controller *c, const struct topic *t);
+/* The transaction is for this topic, not for one that is made under its name meanwhile. */
+void require_topic(struct txn *txn, const struct topic *t);
 /* Adds to `txn` the write of the topic's node as it should be: what memory has, and partitions that only the node has
  * (somebody has just added them); if it lacks its id alone, as it is but for that. False: that node is not there any
  * more. */

@@ -18,6 +18,19 @@ static void add_leaderless(struct controller *c, const GArray *replicas, GPtrArr
     partitions_drop_repeated(partitions);
 }
 
+/* A leader that was taken out of the assignment by hand is not among the replicas of its broker. */
+static void add_led_by_strangers(struct controller *c, GPtrArray *partitions)
+{
+    struct partition_iter it = partition_iter(&c->ctx);
+    for (struct partition *p; (p = partition_iter_next(&it));) {
+        int32_t leader = p->leadership.leader;
+        if (p->has_leadership && p->status == PARTITION_ONLINE && !deletion_decides(p->topic) &&
+                !broker_ids_contain(p->replicas, leader) && !replica_is_online(&c->ctx, p, leader)) {
+            g_ptr_array_add(partitions, p);
+        }
+    }
+}
+
 void replicas_become_offline(struct controller *c, GArray *replicas)
 {
     g_autoptr(GArray) normal = replicas_new();
@@ -28,6 +41,9 @@ void replicas_become_offline(struct controller *c, GArray *replicas)
         g_array_append_val(deletion_decides(r->p->topic) ? deleting : normal, *r);
     }
     add_leaderless(c, normal, leaderless);
+    if (c->env.norepair) {
+        add_led_by_strangers(c, leaderless);
+    }
     partitions_change_state(c, leaderless, PARTITION_OFFLINE);
     size_t elected = partitions_trigger_online(c, NULL);
     replicas_change_state(c, normal, REPLICA_OFFLINE);

@@ -59,6 +59,11 @@ static void adopt_state(struct controller *c, struct creation *n, GPtrArray *ado
 {
     struct leader_and_isr l;
     int rc = read_partition_state(c, n->p, &l);
+    if (rc == ZOK && !state_is_copied(&l) && !partition_is_repaired(c, REPAIR_STATE, n->p)) {
+        leader_and_isr_clear(&l);
+        n->done = true; /* In Kafka, the partition stays new until the next controller reads its state. */
+        return;
+    }
     if (rc == ZOK && !broker_ids_overlap(l.isr, n->p->replicas) && l.controller_epoch <= c->epoch &&
             !partition_has_messages(c, n->p)) {
         rc = begin_anew(c, n, &l);
@@ -103,14 +108,6 @@ struct round {
     GPtrArray *adopted; /* partitions whose state is there already */
 };
 
-/* The transaction is for this topic, not for one that is made under its name meanwhile. */
-static void check_topic(struct txn *txn, const struct topic *t)
-{
-    g_autofree char *path = topic_path(t->ref->name);
-    size_t check = txn_check(txn, path, -1);
-    txn->ops[check].czxid = t->czxid;
-}
-
 /* Adds the transactions for the creations [first, end) of one topic. If its node lacks the topic id, that is written
  * with the first. */
 static void plan_topic(struct controller *c, GArray *all, guint first, guint end, const struct round *round)
@@ -129,7 +126,7 @@ static void plan_topic(struct controller *c, GArray *all, guint first, guint end
             txn = fenced_txn(c);
             g_ptr_array_add(round->txns, txn);
             if (!begin || !t->unsaved || !topic_put(c, txn, t)) {
-                check_topic(txn, t);
+                require_topic(txn, t);
             }
         }
         if (add_creates(c, txn, n, &parent)) {

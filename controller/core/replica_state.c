@@ -175,7 +175,7 @@ static void removed(struct controller *c, struct partition *p, struct leader_and
 
 static bool remove_now(struct controller *c, struct partition *p, int rc, struct leader_and_isr *l, void *leaving)
 {
-    if (rc == ZNONODE) {
+    if (rc == ZNONODE && (!deletion_decides(p->topic) || partition_is_repaired(c, REPAIR_DELETION, p))) {
         /* Somebody removed the node. Nothing to shrink; the replica is offline all the same (KAFKA-6650). */
         set_offline(c, p, leaving);
     }

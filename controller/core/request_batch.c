@@ -146,7 +146,8 @@ void batch_update_metadata_all(struct controller *c)
     for (struct partition *p; (p = partition_iter_next(&it));) {
         batch_update_metadata(c, p);
     }
-    c->batch->update_metadata = c->batch->full = true;
+    c->batch->update_metadata = true;
+    c->batch->full = !c->env.norepair; /* Kafka's brokers keep a topic that was removed by hand until they restart. */
 }
 
 void batch_update_metadata_only(struct controller *c, const GArray *brokers, bool only)

@@ -59,7 +59,7 @@ void give_way(struct controller *c, const struct partition *p, const struct lead
     g_autofree char *path = partition_state_path(p);
     complain(c, ESTALE, path, "the state's controller_epoch %d is above the current controller's epoch %d",
             l->controller_epoch, c->epoch);
-    if (controller_epoch_seen(c, l->controller_epoch)) {
+    if (controller_repairs(c, REPAIR_CONTROLLER_EPOCH, path) && controller_epoch_seen(c, l->controller_epoch)) {
         controller_moved(c, "a partition's state has the later controller epoch %d", l->controller_epoch);
     }
 }
@@ -73,6 +73,17 @@ int read_valid_partition_state(struct controller *c, const struct partition *p, 
         rc = ZBADVERSION;
     }
     return rc;
+}
+
+bool partition_is_repaired(struct controller *c, enum repair repair, const struct partition *p)
+{
+    g_autofree char *path = partition_state_path(p);
+    return controller_repairs(c, repair, path);
+}
+
+bool state_is_copied(const struct leader_and_isr *l)
+{
+    return l->controller_epoch == 0 && l->isr->n == 0;
 }
 
 bool partition_state_is_missing(struct controller *c, const struct partition *p)

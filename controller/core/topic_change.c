@@ -45,6 +45,18 @@ static void say_missing_brokers(struct controller *c, GPtrArray *partitions)
     }
 }
 
+/* Kafka's controller remembers the state of a partition whose topic was removed by hand, and takes a new partition of
+ * that name for the old one. It then tries to elect a leader, which fails without a state node. */
+static bool is_taken_for_predecessor(struct controller *c, const struct partition *p)
+{
+    if (g_hash_table_size(c->ctx.removed_partitions) == 0) {
+        return false;
+    }
+    g_autofree char *state = partition_state_path(p);
+    g_autofree char *path = topic_path(p->topic->ref->name);
+    return g_hash_table_remove(c->ctx.removed_partitions, state) && !controller_repairs(c, REPAIR_PARTITION, path);
+}
+
 /* KafkaController.onNewPartitionCreation */
 static void create_partitions(struct controller *c, GPtrArray *partitions)
 {
@@ -55,6 +67,11 @@ static void create_partitions(struct controller *c, GPtrArray *partitions)
         replicas_add_all(replicas, p, p->replicas);
     }
     partitions_change_state(c, partitions, PARTITION_NEW);
+    for (guint i = 0; i < partitions->len; i++) {
+        if (is_taken_for_predecessor(c, partitions->pdata[i])) {
+            partition_change_state(c, partitions->pdata[i], PARTITION_OFFLINE);
+        }
+    }
     replicas_change_state(c, replicas, REPLICA_NEW);
     partitions_elect(c, partitions, ELECT_OFFLINE, NULL);
     replicas_change_state(c, replicas, REPLICA_ONLINE);
@@ -109,30 +126,53 @@ static void say_what_stays(struct controller *c, const struct topic *t)
             command ? command : "cat .state/check");
 }
 
+/* The deletion must not go on, because it would remove the nodes of a later topic of this name. */
+static void end_deletion(struct controller *c, struct topic *t)
+{
+    g_autofree char *path = topic_path(t->ref->name);
+    if (topic_replica_count(t) > t->n_replicas[REPLICA_DELETION_SUCCESSFUL]) {
+        complain(c, 0, path,
+                "the deletion has ended, because the topic's znode was removed: the logs that were not deleted yet "
+                "remain in the log dirs. The name is free once admin/delete_topics/%s is removed too",
+                t->ref->name);
+    }
+    deletion_forget(c, t->deletion);
+}
+
+static void remember_partitions(struct controller *c, const struct topic *t)
+{
+    for (guint i = 0; i < t->partitions->len; i++) {
+        const struct partition *p = t->partitions->pdata[i];
+        if (p->status == PARTITION_ONLINE || p->status == PARTITION_OFFLINE) {
+            g_hash_table_add(c->ctx.removed_partitions, partition_state_path(p));
+        }
+    }
+}
+
 static void forget_topic(struct controller *c, struct topic *t)
 {
     g_autoptr(GPtrArray) names = g_ptr_array_new();
     emit(c, "topic %s forgotten: its node was removed", t->ref->name);
-    say_what_stays(c, t);
+    if (t->deletion) {
+        end_deletion(c, t);
+    } else {
+        say_what_stays(c, t);
+    }
+    remember_partitions(c, t);
     g_autofree char *name = g_strdup(t->ref->name);
     g_ptr_array_add(names, name);
     bool moving = t->n_reassigning;
     context_topic_remove(&c->ctx, t);
-    if (moving) {
+    bool is_planned = moving && c->env.get(c->env.ctx, REASSIGN_PARTITIONS, NULL, NULL) == ZOK;
+    if (is_planned && controller_repairs(c, REPAIR_PLAN, REASSIGN_PARTITIONS)) {
         reassignment_node_forget(c, names);
     }
 }
 
-/* A topic that is queued for deletion stays known until that is done, also without its node. But its reassignment,
- * which the deletion waits for, has no end any more. */
 static void look_at_topic(struct controller *c, const char *name, GPtrArray *added)
 {
     struct topic *t = context_topic(&c->ctx, name);
-    bool gone = t && (!t->deletion || t->n_reassigning) && !topic_is_there(c, t);
-    if (gone && t->deletion && t->n_reassigning) {
-        topic_end_reassignments(t);
-        deletion_resume_topic(c, name);
-    } else if (gone && !t->deletion) {
+    if (t && !topic_is_there(c, t)) {
         forget_topic(c, t);
         t = NULL;
     }
@@ -253,7 +293,11 @@ static void modify_topic(struct controller *c, const char *name, GPtrArray *adde
     /* A tool from before 2.8 drops the id; brokers would refuse the one that the next controller invents
      * (KAFKA-14190). */
     if (t->unsaved != TOPIC_REASSIGNED) {
-        t->unsaved = strcmp(t->ref->id, a->topic_id) != 0 ? TOPIC_LACKS_ID : TOPIC_SAVED;
+        g_autofree char *path = topic_path(name);
+        bool differs = strcmp(t->ref->id, a->topic_id) != 0;
+        bool is_first_id = t->unsaved == TOPIC_LACKS_ID;
+        bool writes_id = differs && (is_first_id || controller_repairs(c, REPAIR_TOPIC_ID, path));
+        t->unsaved = writes_id ? TOPIC_LACKS_ID : TOPIC_SAVED;
     }
     add_new_partitions(c, t, a, added);
     g_ptr_array_add(touched, t);

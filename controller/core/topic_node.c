@@ -43,6 +43,13 @@ bool topic_is_there(struct controller *c, const struct topic *t)
     return c->env.get(c->env.ctx, path, NULL, &stat) == ZOK && stat.czxid == t->czxid;
 }
 
+void require_topic(struct txn *txn, const struct topic *t)
+{
+    g_autofree char *path = topic_path(t->ref->name);
+    size_t check = txn_check(txn, path, -1);
+    txn->ops[check].czxid = t->czxid;
+}
+
 void give_topic_id(struct controller *c, struct topic *t)
 {
     if (!wants_topic_id(c) || t->ref->id[0]) {
@@ -111,7 +118,7 @@ struct topic *topic_load(struct controller *c, const char *name)
  * epochs, and there an empty ISR means that the partition is offline. */
 static bool never_led(const struct controller *c, const struct leader_and_isr *l)
 {
-    if (l->controller_epoch != 0 || l->isr->n > 0) {
+    if (!state_is_copied(l)) {
         return false;
     }
     return c->active || (c->env.get(c->env.ctx, DIALECT_KRAFT, NULL, NULL) != ZOK &&

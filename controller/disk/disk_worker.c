@@ -3,6 +3,7 @@
 #include "controller/disk/log_names.h"
 #include "controller/disk/meta_properties.h"
 #include "controller/disk/watcher.h"
+#include "controller/kafka/repairs.h"
 #include "fs/base/clock.h"
 #include "fs/base/explain.h"
 #include <errno.h>
@@ -130,14 +131,15 @@ static void do_take(struct disk_worker *w, struct disk_job *job)
     w->next_doomed_ms = log_remove_doomed(w->dir, monotonic_ms(), warn, w);
 }
 
-static void say_aside(struct disk_worker *w, const struct log_task *t)
+static void say_aside(struct disk_worker *w, enum disk_work work, const struct log_task *t)
 {
     char name[NAME_MAX + 1];
 
-    if (t->aside && log_name_current(t->topic->name, t->partition, name) == 0)
-        warn(w, name,
-                w->dir->keep ? "belongs to another topic of the same name; left in place"
-                             : "belonged to another topic of the same name; renamed with the suffix -stray");
+    if (!t->aside || log_name_current(t->topic->name, t->partition, name) != 0)
+        return;
+    g_autofree char *renamed = g_strconcat("belonged to another topic of the same name; ",
+            work == DISK_CREATE ? repair_warning(REPAIR_DIRECTORY) : "renamed with the suffix -stray", NULL);
+    warn(w, name, w->dir->keep ? "belongs to another topic of the same name; left in place" : renamed);
 }
 
 static int do_task(struct disk_worker *w, enum disk_work work, struct log_task *t, bool *ret_fatal)
@@ -148,12 +150,12 @@ static int do_task(struct disk_worker *w, enum disk_work work, struct log_task *
     switch (work) {
     case DISK_CREATE:
         r = log_create(w->dir, t);
-        say_aside(w, t);
+        say_aside(w, work, t);
         *ret_fatal = log_dir_error_is_fatal(r);
         return r;
     case DISK_DELETE:
         r = log_delete(w->dir, t, monotonic_ms(), atomic_load(&w->delete_delay_ms), ret_fatal);
-        say_aside(w, t);
+        say_aside(w, work, t);
         return r;
     case DISK_CHECK:
         r = log_name_current(t->topic->name, t->partition, name);

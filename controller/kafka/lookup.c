@@ -47,8 +47,15 @@ bool lookup_topic_is_marked(struct mirror *m, const char *topic)
 bool lookup_deletion_has_started(struct mirror *m, const char *topic)
 {
     g_autofree char *path = path_join("/admin/delete_topics", topic);
-    struct zstat stat;
-    return mirror_get(m, path, NULL, &stat) == ZOK && stat.version > 0;
+    g_autofree char *topic_path = path_join("/brokers/topics", topic);
+    struct zstat marker, topic_stat;
+    return mirror_get(m, path, NULL, &marker) == ZOK && mirror_get(m, topic_path, NULL, &topic_stat) == ZOK &&
+           marker_shows_start(&marker, &topic_stat);
+}
+
+bool marker_shows_start(const struct zstat *marker, const struct zstat *topic)
+{
+    return marker->version > 0 && MAX(marker->czxid, marker->mzxid) >= topic->czxid;
 }
 
 static bool has_natural_number(struct mirror *m, const char *path, const char *key)

@@ -30,6 +30,9 @@ bool lookup_topic_is_marked(struct mirror *m, const char *topic);
 /* A hosted controller rewrites the marker when it starts a deletion, which then cannot be cancelled. Kafka's controller
  * does not, so this is false on a live cluster. */
 bool lookup_deletion_has_started(struct mirror *m, const char *topic);
+/* The same for these stats of the two znodes. A marker that was last written before the topic was created is left over
+ * from an earlier topic of that name. */
+bool marker_shows_start(const struct zstat *marker, const struct zstat *topic);
 /* Is the cluster in the middle of its migration to KRaft? Then no controller acts on the tree. */
 bool lookup_is_migrating(struct mirror *m);
 

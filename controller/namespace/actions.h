@@ -14,6 +14,7 @@ struct actions {
     struct controller_port controller;
     bool external; /* the brokers and the controller run elsewhere, and take no commands */
     bool notify;   /* -o notify */
+    bool norepair; /* -o norepair */
 };
 
 void actions_plan(const struct actions *a, const struct request *request, struct plan *ret);

@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <stdint.h>
 #include "controller/kafka/lookup.h"
+#include "controller/kafka/repairs.h"
 #include "fs/tree/path.h"
 
 #define DELETE_TOPICS "/admin/delete_topics"
@@ -23,19 +24,21 @@ static void plan_removal(const struct actions *a, const struct request *r, struc
     }
     struct txn *txn = plan_txn(ret, /* plan_again= */ true);
     txn_expect(txn, txn_delete(txn, r->path, -1), &stat);
-    if (stat.version > 0) {
+    bool has_started = lookup_deletion_has_started(a->admin.mirror, marked_topic(r->path));
+    if (has_started && a->norepair) {
+        ret->reason = g_strdup("the deletion goes on until the next controller election (rm controller), which the "
+                               "topic survives; " RESCUE_RISK);
+    } else if (has_started) {
         txn_create(txn, r->path, bytes_ref(data), 0);
         txn_set(txn, r->path, bytes_ref(data), 0);
-        ret->reason =
-                g_strdup("the deletion has already started and cannot be cancelled; the delete marker was restored");
+        ret->reason = g_strdup(repair_warning(REPAIR_MARKER));
     }
     bytes_unref(data);
 }
 
 bool refuse_mark_rename(const struct actions *a, const struct request *r, struct plan *ret)
 {
-    struct zstat stat;
-    if (marked_topic(r->path) && mirror_get(a->admin.mirror, r->path, NULL, &stat) == ZOK && stat.version > 0) {
+    if (marked_topic(r->path) && lookup_deletion_has_started(a->admin.mirror, marked_topic(r->path))) {
         plan_refuse(ret, EBUSY, "the deletion has already started, so its marker cannot be removed");
         ret->of_source = true;
         return true;

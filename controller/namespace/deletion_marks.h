@@ -4,7 +4,7 @@
  *
  * The controller writes a mark once, before the first replica goes (deletion_client_take_marks()). So a version above 0
  * says that the deletion has begun, to this policy and to every later controller. That must not get lost: such a mark
- * goes with its topic and not before, and only the controller writes marks.
+ * cannot be removed while its topic exists, except with -o norepair, and only the controller writes marks.
  */
 #include <cjson/cJSON.h>
 #include "controller/namespace/actions.h"

@@ -237,6 +237,7 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
                     .guard = config->guard},
             .external = config->executor || readers_facts(config->readers).polled,
             .notify = config->notify,
+            .norepair = config->norepair,
             .controller = config->controller,
     };
     p->actions.admin.mover = mover_new(

@@ -33,9 +33,10 @@ struct kafka_policy_config {
     bool guard;                /* accidents are refused; only with `checks_writes` */
     enum confirm_mode confirm; /* only with `checks_writes` */
     struct health_options health;
-    bool waits;  /* --wait */
-    bool strict; /* --wait=strict */
-    bool notify; /* -o notify: notifications.h */
+    bool waits;    /* --wait */
+    bool strict;   /* --wait=strict */
+    bool notify;   /* -o notify: notifications.h */
+    bool norepair; /* -o norepair: controller/kafka/repairs.h */
 };
 /* The table is owned by the result; free with kafka_policy_free(). */
 struct policy *kafka_policy_new(const struct kafka_policy_config *config);

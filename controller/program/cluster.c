@@ -56,6 +56,7 @@ static void host_brokers(struct cluster *c, const struct cluster_config *config,
             .errors = config->errors,
             .controller = c->controller,
             .full_logs = c->full_logs,
+            .norepair = config->norepair,
             .known = known,
             .config_change_expiry_ms = config->config_change_expiry_ms,
             .clients = server_port(c->server),
@@ -80,6 +81,7 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
             .events = config->events,
             .errors = config->errors,
             .full_logs = c->full_logs,
+            .norepair = config->norepair,
     });
     if (known)
         host_brokers(c, config, known);
@@ -117,6 +119,7 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
             .guard = config->guard,
             .confirm = config->confirm,
             .notify = config->notify,
+            .norepair = config->norepair,
             .waits = config->waits,
             .strict = config->strict,
             .health = config->health,

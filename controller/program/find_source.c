@@ -14,6 +14,7 @@ int find_source(const struct options *o, struct source *ret, char **ret_why)
             .read_only = o->read_only,
             .write = o->write,
             .adopt = o->adopt,
+            .norepair = o->norepair,
             .raw = o->raw,
             .broker_files = o->broker_files->len > 0,
             .broker_paths = o->broker_files,

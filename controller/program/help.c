@@ -48,6 +48,7 @@ static const char other_options[] =
         "                             ro              read-only\n"
         "                             noguard         turn off the guards against accidents\n"
         "                             notify          notify hosted brokers of each config change\n"
+        "                             norepair        leave broken what Kafka leaves broken after an edit by hand\n"
         "                             raw             exact znode bytes, without validation\n"
         "                             adopt           host log dirs that hold messages\n"
         "                             uid=USER        file owner (default: the mounting user)\n"

@@ -199,6 +199,7 @@ static const struct {
         {"raw", offsetof(struct options, raw)},
         {"write", offsetof(struct options, write)},
         {"adopt", offsetof(struct options, adopt)},
+        {"norepair", offsetof(struct options, norepair)},
         {"notify", offsetof(struct options, notify)},
         {"quiet", offsetof(struct options, quiet)},
         {"wait", offsetof(struct options, wait)},

@@ -23,6 +23,7 @@ struct source_options {
     const char *source; /* as typed */
     enum source_use use;
     bool read_only, write, adopt, raw; /* -o */
+    bool norepair;                     /* -o norepair */
     bool broker_files;                 /* -b */
     bool brokers;                      /* --brokers */
     const GPtrArray *broker_paths;     /* char *, those of -b */

@@ -73,15 +73,15 @@ all() { for b in 1 2 3; do "$1" $b; done; }
     reason "WARN /brokers/topics/t: only the topic's znode was removed: its logs (t-0, ...) remain in the log dirs"
     reason 'mkdir admin/delete_topics/t'
     is "$(replicas_on_disk t)" "1/t-0 2/t-0 2/t-1 3/t-1"
-    # nothing is left of one without partitions, and one that waits for its deletion is deleted
+    # nothing is left of one without partitions, and the deletion of one that waits ends
     rmdir "$M/brokers/topics/empty"
     kill_broker 3
     delete_topic u
     settle
     rm -r "$M/brokers/topics/u"
     start_broker 3
-    gone u
-    is "$(grep -c 'znode was removed' "$M/.state/errors")" 1
+    is "$(replicas_on_disk u) $(ls "$M/admin/delete_topics")" '3/u-1 u'
+    is "$(grep -c "only the topic's znode was removed" "$M/.state/errors")" 1
 }
 
 @test "no half of the cluster matters: every broker bounced while ten topics wait" {

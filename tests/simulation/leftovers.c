@@ -107,6 +107,7 @@ static void replace_topic(struct machine *n)
     struct sim *s = n->sim;
     if (sim_chance(s, 300))
         kill_broker(n);
+    s->edited = true;
     tree_delete_all(&s->tree, TOPIC_PATH);
     if (sim_chance(s, 500))
         start_broker(n);

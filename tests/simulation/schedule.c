@@ -498,6 +498,12 @@ static const struct action actions[] = {
         {tamper_end_squats, 3, 1},
 };
 
+static bool is_edit(const struct action *a)
+{
+    return a->run == take_mark_back || a->run == remove_topic_by_hand || a->run == spoil_epoch ||
+           a->run == edit_state || a->run == tamper_remove_state;
+}
+
 struct action_event {
     struct sim_event event;
 };
@@ -516,6 +522,7 @@ static void draw_action(struct sim *s)
     for (size_t i = 0; i < G_N_ELEMENTS(actions); i++) {
         unsigned weight = actions[i].chaos <= s->profile.chaos ? actions[i].weight : 0;
         if (drawn < weight) {
+            s->edited |= is_edit(&actions[i]);
             actions[i].run(s);
             return;
         }

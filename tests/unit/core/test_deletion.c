@@ -334,6 +334,67 @@ static void removal_of_the_znodes_is_tried_again(void **state)
     expect_data(w, "/controller_epoch", "^1$");
 }
 
+static void replace_topic(struct world *w)
+{
+    world_delete_tree(w, "/brokers/topics/a");
+    world_put(w, "/config/topics/a", "{\"version\":1,\"config\":{\"flush.ms\":\"5\"}}");
+    world_topic(w, "a", "{\"0\":[2]}");
+}
+
+static void expect_new_topic(struct world *w)
+{
+    expect_state(w, "a", 0, "leader 2 epoch 0 isr 2");
+    expect_data(w, "/config/topics/a", "flush.ms");
+    expect_asked(w, "/.state/topics/a/deletion", "none\n");
+}
+
+static void replace_before_removal(struct world *w, struct txn **txns, size_t n)
+{
+    const struct op *last = &txns[n - 1]->ops[txns[n - 1]->n_ops - 1];
+    if (last->type == OP_DELETE && strcmp(last->path, "/admin/delete_topics/a") == 0 && w->times-- > 0) {
+        replace_topic(w);
+        world_create(w, "/brokers/topics/a/partitions", NULL); /* Now the same paths exist as before. */
+        world_create(w, "/brokers/topics/a/partitions/0", NULL);
+        world_create(w, STATE_OF_A0, "{\"controller_epoch\":0,\"leader\":-1,\"leader_epoch\":-1,\"isr\":[]}");
+    }
+}
+
+static void a_topic_that_is_replaced_at_the_last_moment_stays(void **state)
+{
+    g_autoptr(world) w = world_with("a", "{\"0\":[1]}");
+    world_put(w, "/config/topics/a", "{\"version\":1,\"config\":{}}");
+    w->times = 1;
+    w->before_run = replace_before_removal;
+    world_mark(w, "a");
+    assert_int_equal(w->times, 0);
+    expect_data(w, "/brokers/topics/a", "\\[2]");
+    expect_data(w, "/config/topics/a", "flush.ms");
+    expect_asked(w, "/.state/topics/a/deletion", "none\n");
+}
+
+/* The controller handles the events about the mark before it hears that the topic was replaced. */
+static void only_a_new_mark_deletes_a_later_topic(void **state)
+{
+    for (int marks_again = 0; marks_again < 2; marks_again++) {
+        g_autoptr(world) w = world_with("a", "{\"0\":[1,3]}");
+        world_kill(w, 3);
+        world_mark(w, "a");
+        world_hold(w);
+        world_delete(w, "/admin/delete_topics/a");
+        replace_topic(w);
+        if (marks_again) {
+            world_mark(w, "a");
+        }
+        world_settle(w);
+        world_start(w, 3);
+        if (marks_again) {
+            assert_false(world_exists(w, "/brokers/topics/a"));
+        } else {
+            expect_new_topic(w);
+        }
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -354,6 +415,8 @@ int main(void)
             cmocka_unit_test(delete_then_takeover_while_reassigning),
             cmocka_unit_test(deletion_behind_many_reassignments),
             cmocka_unit_test(removal_of_the_znodes_is_tried_again),
+            cmocka_unit_test(a_topic_that_is_replaced_at_the_last_moment_stays),
+            cmocka_unit_test(only_a_new_mark_deletes_a_later_topic),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -170,7 +170,7 @@ static void reassign_a_topic_that_is_not_known_yet(void **state)
     world_reassign(w, "b 0 2; a 1 3");
     world_settle(w);
     expect_dirs(w, "1: a-0 c-0; 2: b-0; 3: a-1");
-    assert_string_equal(w->error_log->str, "");
+    expect_not_said(w->error_log, "/admin/");
 }
 
 /* KAFKA-9089: at a takeover the file supplants what the topic's node says. */

@@ -110,7 +110,9 @@ static int setup(void **state)
     node(T "a.b", NULL, 0, 0);
     node(T "dying", NULL, 0, 0);
     node("/admin/delete_topics/dying", "", 0, 0);
+    node(T "begun", NULL, 0, 0);
     node("/admin/delete_topics/begun", NULL, 1, 0);
+    node("/admin/delete_topics/left", NULL, 1, 0);
     node("/config/topics/full", "{\"version\":1,\"config\":{\"x\":\"1\"}}", 5, 0);
     node("/config/topics/good", "{\"version\":1,\"config\":{\"retention.ms\":\"1\"}}", 6, 0);
     node("/notes/file", "text\n", 8, 0);

@@ -26,6 +26,7 @@ static void test_markers(void **state)
                     NULL,
                     "delete /admin/delete_topics/begun@1; create /admin/delete_topics/begun null; "
                     "set /admin/delete_topics/begun@0 null (again)"},
+            {.type = REQ_RMDIR, "/admin/delete_topics/left", NULL, "delete /admin/delete_topics/left@1 (again)"},
             {.type = REQ_RENAME, "/admin/delete_topics/begun", NULL, "EBUSY: ...", "/notes/b"},
             {.type = REQ_RENAME, "/notes/file", NULL, "EEXIST: ...", "/admin/delete_topics/dying", true},
     };
