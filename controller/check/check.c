@@ -45,6 +45,17 @@ static GHashTable *read_deleted(const struct check *c)
     return set;
 }
 
+static GHashTable *read_cached(const struct survey *s)
+{
+    GHashTable *set = g_hash_table_new(g_str_hash, g_str_equal);
+    for (guint b = 0; s->has_roles && b < s->brokers->len; b++) {
+        const GPtrArray *topics = ((const struct surveyed_broker *)s->brokers->pdata[b])->cached_topics;
+        for (guint i = 0; i < topics->len; i++)
+            g_hash_table_add(set, topics->pdata[i]);
+    }
+    return set;
+}
+
 /* The nodes that appear with the first broker or controller. */
 static bool has_run(const struct check *c)
 {
@@ -240,6 +251,7 @@ struct check_report *check_run(const struct check_source *source)
     c.at_start = source->at_start;
     c.unreadable = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     c.deleted = read_deleted(&c);
+    c.cached = read_cached(c.survey);
     c.has_run = has_run(&c);
     c.incomplete |= check_is_unreadable(&c, "/brokers/topics");
     c.reassigning = check_is_unreadable(&c, "/admin/reassign_partitions"); /* then throttles may be in use */
@@ -254,6 +266,7 @@ struct check_report *check_run(const struct check_source *source)
         check_election(&c);
     check_cluster(&c);
     check_requests(&c);
+    check_markers(&c);
     check_configs(&c);
     check_quotas(&c);
     check_access(&c);
@@ -262,6 +275,7 @@ struct check_report *check_run(const struct check_source *source)
     struct check_report *r = g_new0(struct check_report, 1);
     r->findings = c.findings;
     r->unassigned = c.unassigned;
+    r->role_findings = c.role_findings;
     r->unproven = text_sorted_keys(unproven);
     r->incomplete = source->incomplete || (source->unread && source->unread->len > 0);
     r->looked_at = say_what_was_looked_at(&c);
@@ -273,6 +287,7 @@ struct check_report *check_run(const struct check_source *source)
     g_hash_table_unref(c.hosts);
     g_hash_table_unref(c.features);
     g_hash_table_unref(c.deleted);
+    g_hash_table_unref(c.cached);
     g_free(c.first_above);
     return r;
 }

@@ -66,6 +66,7 @@ struct check_report {
     guint unmatched, first_unmatched; /* lines that accept nothing, and the number of the first */
     guint unreadable;                 /* nodes that were denied or unreachable, and may hide findings */
     guint unassigned;                 /* findings that rely on a topic or replica being absent (survey.h) */
+    guint role_findings;              /* findings that compare the brokers' roles with the tree (survey.h) */
     bool incomplete;                  /* so may a part of the source, a broker file or a log dir */
     GPtrArray *unproven;              /* char*: the topics to ask for by name (survey.h) */
     char *looked_at;                  /* "3 brokers, 12 topics, ..." */

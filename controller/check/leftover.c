@@ -71,23 +71,10 @@ static bool is_absence_known(const struct check *c)
     return !c->incomplete && !c->survey->is_unconfirmed;
 }
 
-/* Returns why a topic that admin requests did not list may exist all the same, or NULL. */
-static const char *find_doubt(const struct survey *s, const char *topic, bool may_be_cached)
-{
-    const struct named_topic *t = g_hash_table_lookup(s->named, topic);
-    if (!t)
-        return s->is_of_copy ? "a copy of kafka:// lacks the topics that ACLs hide" : "changed during the check";
-    if (t->doubt)
-        return t->doubt;
-    if (t->is_described && !(may_be_cached && t->is_unknown))
-        return "known to a broker";
-    return t->is_unknown ? NULL : "no response";
-}
-
 /* For a topic that a reading lacks. If this returns false, the topic is listed under "not checked". */
 static bool confirm_deleted(struct check *c, const char *topic, bool may_be_cached)
 {
-    const char *doubt = c->dialect.admin_api ? find_doubt(c->survey, topic, may_be_cached) : NULL;
+    const char *doubt = c->dialect.admin_api ? survey_doubt(c->survey, topic, may_be_cached) : NULL;
     if (doubt)
         g_hash_table_insert(c->unproven, (char *)topic, (char *)doubt);
     return !doubt;
@@ -108,6 +95,8 @@ static void begin_look(struct look *l, struct check *c, const char *path, const 
     look_init(l, c, path, thing);
     if (c->survey->is_hosted)
         phrase(l, "hosted", "");
+    if (c->survey->is_hosted && !c->survey->has_roles) /* Only -o norepair reads them. */
+        phrase(l, "repairing", "");
     if (dialect_keeps_strays(&c->dialect))
         phrase(l, "strays", "");
 }
@@ -264,7 +253,7 @@ static const struct rule caches[] = {
         {"topic-cache-leftover", CHECK_NOTE, COST_NOTHING, is_only_cached,
                 "the topic does not exist, but the metadata cache of {brokers} still has it; clients are told "
                 "that it exists, and cannot create it{pending}{newer}",
-                .cures = {"# {hosted}a new controller replaces the caches of hosted brokers\nrm controller\n",
+                .cures = {"# {repairing}a new controller replaces the caches of hosted brokers\nrm controller\n",
                         "# {admin_api}only ZooKeeper shows whether the topic exists. Check zk://, and use the repair "
                         "there\n",
                         "# clients that still use the topic lose it in a restart, so safe_to_stop counts it while it "

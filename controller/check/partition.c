@@ -134,6 +134,7 @@ static bool give_state(struct look *l)
         bytes_unref(text);
     }
     broker_ids_unref(isr);
+    give_state_of_leader(l, p->topic, p->assignment, epoch); /* A running leader knows better than the tree. */
     return true;
 }
 
@@ -249,26 +250,20 @@ static bool has_no_leader(struct look *l)
 }
 
 #define NO_CONTROLLER NO_ELECTION ", and " MIGRATION_CRASHES
-#define WHO_LEADS                                                                                                      \
-    "# LEADER must be the replica with the longest log in the latest leader epoch, or messages are lost\n"             \
-    "# to find it, compare leader-epoch-checkpoint and the sizes in LOG_DIR/{topic}-{partition} on the brokers\n"      \
-    "# EPOCH must be higher than the last epoch in those files\n"
 #define LAST_EPOCH "# EPOCH must be higher than the last epoch in LOG_DIR/{topic}-{partition}/leader-epoch-checkpoint\n"
-#define PRINT_STATE(leader)                                                                                            \
-    "printf '{\"controller_epoch\":{epoch},\"leader\":%d,\"version\":1,\"leader_epoch\":%d,\"isr\":[%d]}' " leader     \
-    " ${EPOCH:?} " leader " > {file}\n"
-#define CHOOSE_LEADER WHO_LEADS "LEADER= EPOCH=\n" NEEDS_RAW PRINT_STATE("${LEADER:?}")
+#define THEN_ELECT "# Kafka reads the state at the next election. Fix all other errors, and then: rm -f controller\n"
 #define WRITE_STATE                                                                                                    \
-    .cures = {NEEDS_RAW "printf %s {state} > {file}\n", LAST_EPOCH "EPOCH=\n" NEEDS_RAW PRINT_STATE("{only}"),         \
-            CHOOSE_LEADER}
+    .cures = {NEEDS_RAW "printf %s {state} > {file}\n" THEN_ELECT,                                                     \
+            LAST_EPOCH "EPOCH=\n" NEEDS_RAW PRINT_STATE("{only}") THEN_ELECT, CHOOSE_LEADER THEN_ELECT}
 
 /* Of nodes that are not what Kafka reads. */
 static const struct rule forms[] = {
         {"state-missing", CHECK_KRAFT, COST_SETTINGS, is_missing,
                 "the partition state is missing; a migration makes the first replica the leader and treats all "
                 "replicas as in sync",
-                .cures = {"# in a mount with -o raw:\nmkdir -p {dir}\nprintf %s {state} > {file}\n", WHO_LEADS
-                        "LEADER= EPOCH=\n# in a mount with -o raw:\nmkdir -p {dir}\n" PRINT_STATE("${LEADER:?}")}},
+                .cures = {"# in a mount with -o raw:\nmkdir -p {dir}\nprintf %s {state} > {file}\n" THEN_ELECT,
+                        WHO_LEADS "LEADER= EPOCH=\n# in a mount with -o raw:\nmkdir -p {dir}\n" PRINT_STATE(
+                                "${LEADER:?}") THEN_ELECT}},
         {"state-null", CHECK_ERROR, COST_HEADLESS, is_null, "the partition state has no data; " NO_CONTROLLER,
                 WRITE_STATE},
         {"state-not-json", CHECK_ERROR, COST_CONTROLLER, is_no_json,
@@ -308,7 +303,7 @@ static const struct rule contents[] = {
         {"state-leader-stranger", CHECK_ERROR, COST_CONTROLLER, leader_is_stranger,
                 "the leader, broker {leader}, is not a replica of the partition; the partition stays without a leader",
                 .cures = {"# if broker {leader} has the log directory {topic}-{partition}, "
-                          "make it a replica first to keep its messages\n" CHOOSE_LEADER},
+                          "make it a replica first to keep its messages\n" CHOOSE_LEADER THEN_ELECT},
                 INHERITED("the leader, broker {leader}, is not a replica of the partition")},
         {"state-leader-not-in-isr", CHECK_KRAFT, COST_DATA, leader_is_not_in_sync,
                 "the leader, broker {leader}, is not in the ISR; after a migration, the partition is permanently "

@@ -2,6 +2,7 @@
 #include "controller/check/topic.h"
 
 #include <string.h>
+#include "controller/kafka/repairs.h"
 #include "fs/tree/path.h"
 
 typedef struct broker_ids BrokerIds;
@@ -265,6 +266,15 @@ static bool waits_for_gone(struct look *l)
     return give_request(l, cancel_move);
 }
 
+static bool lacks_state(struct look *l)
+{
+    const struct topic *t = l->thing;
+    for (guint i = 0; g_hash_table_size(l->check->live) > 0 && i < t->assignment->partitions->len; i++)
+        if (!find_state(t, partition_at(t, i)->partition))
+            return fact(l, "partition", "%d", partition_at(t, i)->partition);
+    return false;
+}
+
 /* Kafka cancels no move of a topic that it is deleting, and only a new controller forgets a deletion. */
 #define CANCEL_AND_DELETE                                                                                              \
     "suspend the deletion, cancel the move, and delete the topic again\n" NEEDS_NOGUARD                                \
@@ -282,10 +292,17 @@ static const struct rule deletions[] = {
                 .cures = {ONLY_IF_LOST CANCEL_AND_DELETE,
                         "# only if one is permanently lost, start a broker with its id and empty log dirs\n"
                         "# first check .state/partitions/unavailable: an empty broker that leads one of those "
-                        "partitions loses its messages\n"}},
+                        "partitions loses its messages\n"
+                        "# to keep the topic, leave these brokers stopped, remove the marker, and let kafkafs --check "
+                        "print the next steps (on a hosted cluster, .state/check with -o norepair)\n"
+                        "# " RESCUE_RISK "\n"}},
         {"delete-reassigning", CHECK_NOTE, COST_NOTHING, is_being_moved,
                 "the deletion waits until partition {partition} has been moved",
                 .cures = {"# wait, or " CANCEL_AND_DELETE, ""}},
+        {"delete-state-missing", CHECK_NOTE, COST_NOTHING, lacks_state,
+                "partition {partition} has no state; if that was removed by hand, the deletion waits for a new "
+                "controller",
+                .cures = {"# if the deletion does not end, fix all errors and then: rm -f controller\n"}},
 };
 
 /* ---- racks ---- */

@@ -76,6 +76,8 @@ struct check {
     GHashTable *local;             /* broker ids (a set) whose log dirs were looked for on this machine */
     GPtrArray *unmatched_log_dirs; /* char*: those with logs that do not have the cluster's id */
     unsigned unassigned;           /* as in struct check_report */
+    unsigned role_findings;        /* as in struct check_report */
+    GHashTable *cached;            /* names (a set, borrowed) of the topics in any broker's metadata cache */
     GHashTable *unproven;          /* topic -> why it is not shown to be deleted; both are borrowed */
     GPtrArray *findings;
     GHashTable *live;      /* broker id -> struct broker_registration, of those that have a session */
@@ -167,6 +169,7 @@ void check_fenced_brokers(struct check *c); /* after check_topics() */
 void check_election(struct check *c);
 void check_cluster(struct check *c);
 void check_requests(struct check *c);
+void check_markers(struct check *c);
 void check_configs(struct check *c);
 void check_quotas(struct check *c);
 void check_access(struct check *c);

@@ -55,6 +55,91 @@ void check_log_dir_add(struct check_log_dir *dir, const char *name, const char *
     g_array_append_val(dir->logs, log);
 }
 
+/* ---- roles ---- */
+
+static guint hash_partition(gconstpointer replica)
+{
+    const struct surveyed_replica *r = replica;
+    return g_str_hash(r->topic) * 31 + (guint)r->partition;
+}
+
+static gboolean is_same_partition(gconstpointer a, gconstpointer b)
+{
+    const struct surveyed_replica *x = a, *y = b;
+    return x->partition == y->partition && g_str_equal(x->topic, y->topic);
+}
+
+static void free_replicas(gpointer first)
+{
+    for (struct surveyed_replica *r = first, *next; r; r = next) {
+        next = r->next;
+        broker_ids_unref(r->replicas);
+        broker_ids_unref(r->isr);
+        g_free(r->log_dir);
+        g_free(r);
+    }
+}
+
+struct surveyed_replica *survey_replicas(const struct survey *s, const char *topic, int32_t partition)
+{
+    return g_hash_table_lookup(s->replicas, &(struct surveyed_replica){.topic = topic, .partition = partition});
+}
+
+struct surveyed_replica *survey_find_replica(
+        const struct survey *s, int32_t broker, const char *topic, int32_t partition)
+{
+    struct surveyed_replica *r = survey_replicas(s, topic, partition);
+    while (r && r->broker != broker)
+        r = r->next;
+    return r;
+}
+
+struct surveyed_replica *survey_add_replica(struct survey *s, int32_t broker, const char *topic, int32_t partition)
+{
+    struct surveyed_replica *r = g_new(struct surveyed_replica, 1), *last = survey_replicas(s, topic, partition);
+    *r = (struct surveyed_replica){.topic = g_string_chunk_insert_const(s->names, topic),
+            .partition = partition,
+            .broker = broker,
+            .leader_epoch = LEADER_EPOCH_NONE,
+            .cached_leader = LEADER_NONE,
+            .partition_epoch = -1};
+    while (last && last->next)
+        last = last->next;
+    if (last)
+        last->next = r;
+    else
+        g_hash_table_add(s->replicas, r);
+    return r;
+}
+
+void survey_forget_roles(struct survey *s)
+{
+    g_hash_table_remove_all(s->replicas);
+    s->has_roles = false;
+}
+
+bool survey_has_roles_of(const struct survey *s, int32_t broker)
+{
+    for (guint i = 0; i < s->brokers->len; i++) {
+        const struct surveyed_broker *b = s->brokers->pdata[i];
+        if (b->id == broker)
+            return b->has_roles;
+    }
+    return false;
+}
+
+static int64_t last_write(struct mirror *tree, const char *path)
+{
+    struct zstat stat;
+    return mirror_get(tree, path, NULL, &stat) == ZOK ? stat.mzxid : -1;
+}
+
+bool survey_saw_change(const struct survey *s, struct mirror *tree, const char *path)
+{
+    int64_t zxid = last_write(tree, path);
+    return zxid > s->roles_zxid || (s->later && last_write(s->later, path) != zxid);
+}
+
 /* ---- the survey ---- */
 
 static void free_broker(gpointer item)
@@ -71,11 +156,17 @@ struct survey *survey_new(void)
     s->brokers = g_ptr_array_new_with_free_func(free_broker);
     s->unseen = g_ptr_array_new_with_free_func(g_free);
     s->named = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    s->replicas = g_hash_table_new_full(hash_partition, is_same_partition, free_replicas, NULL);
+    s->names = g_string_chunk_new(1024);
+    s->roles_zxid = INT64_MAX;
     return s;
 }
 
 void survey_free(struct survey *s)
 {
+    g_hash_table_unref(s->replicas);
+    g_string_chunk_free(s->names);
+    g_clear_pointer(&s->later, mirror_free);
     g_ptr_array_unref(s->brokers);
     g_ptr_array_unref(s->unseen);
     g_clear_pointer(&s->assignments, g_hash_table_unref);
@@ -86,7 +177,8 @@ void survey_free(struct survey *s)
 struct surveyed_broker *survey_add_broker(struct survey *s, int32_t id)
 {
     struct surveyed_broker *b = g_new(struct surveyed_broker, 1);
-    *b = (struct surveyed_broker){id, check_log_dirs_new(), g_ptr_array_new_with_free_func(g_free)};
+    *b = (struct surveyed_broker){
+            .id = id, .log_dirs = check_log_dirs_new(), .cached_topics = g_ptr_array_new_with_free_func(g_free)};
     g_ptr_array_add(s->brokers, b);
     return b;
 }
@@ -99,6 +191,18 @@ struct named_topic *survey_name_topic(struct survey *s, const char *topic)
         g_hash_table_insert(s->named, g_strdup(topic), t);
     }
     return t;
+}
+
+const char *survey_doubt(const struct survey *s, const char *topic, bool may_be_cached)
+{
+    const struct named_topic *t = g_hash_table_lookup(s->named, topic);
+    if (!t)
+        return s->is_of_copy ? "a copy of kafka:// lacks the topics that ACLs hide" : "changed during the check";
+    if (t->doubt)
+        return t->doubt;
+    if (t->is_described && !(may_be_cached && t->is_unknown))
+        return "known to a broker";
+    return t->is_unknown ? NULL : "no response";
 }
 
 void survey_add_unseen(struct survey *s, const char *fmt, ...)

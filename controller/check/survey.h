@@ -1,7 +1,8 @@
 #pragma once
 /*
- * A survey is what the brokers were found to hold: logs in their log dirs, and topics in their metadata caches.
- * leftover.c compares it with the tree. Pure: the caller reads the disks or asks the brokers.
+ * A survey is what the brokers were found to hold: logs in their log dirs, topics in their metadata caches, and the
+ * roles of their replicas. leftover.c, roles.c and deletion.c compare it with the tree. Pure: the caller reads the
+ * disks or asks the brokers.
  *
  * People delete what a finding names, and a topic can be created or moved while the brokers are read. So the caller
  * also reads the assignments twice, before and after the brokers. One reading is the tree that is checked, and the
@@ -16,6 +17,23 @@ struct surveyed_broker {
     int32_t id;
     GPtrArray *log_dirs;      /* struct check_log_dir; empty if they were not read, or if check_broker has them */
     GPtrArray *cached_topics; /* char*; empty if they were not read */
+    bool has_cache;           /* a real broker has listed its cached topics */
+    bool has_roles;           /* the survey has its replicas */
+};
+
+/* What a running broker does with one replica. */
+struct surveyed_replica {
+    const char *topic;
+    int32_t partition, broker;
+    bool is_unknown; /* The broker has not told the next two. */
+    bool leads;
+    int32_t leader_epoch;              /* LEADER_EPOCH_NONE if it has accepted no state */
+    int32_t cached_leader;             /* in a real broker's cache; LEADER_NONE if there is none, or if unknown */
+    int32_t partition_epoch;           /* of a leader; -1 if unknown */
+    struct broker_ids *replicas, *isr; /* of a leader; NULL if unknown */
+    char topic_id[23];                 /* "" if unknown */
+    char *log_dir;                     /* NULL if unknown */
+    struct surveyed_replica *next;     /* of the same partition */
 };
 
 /* What the brokers said when they were asked for a topic by name. */
@@ -31,6 +49,11 @@ struct survey {
     const char *failure;     /* the entry of `unseen` for a hosted log dir that should have been readable, or NULL */
     GHashTable *assignments; /* from survey_assignments(); NULL if the tree cannot have changed */
     GHashTable *named;       /* a topic's name -> struct named_topic */
+    GHashTable *replicas;    /* the first struct surveyed_replica of each partition (a set) */
+    GStringChunk *names;     /* their topics */
+    bool has_roles;          /* some broker has */
+    int64_t roles_zxid;      /* of a mounted tree before the roles were read; otherwise INT64_MAX */
+    struct mirror *later;    /* the tree after the roles were read, if it was read again; owned */
     bool is_unconfirmed;     /* the other reading has failed, so nothing counts as a leftover */
     bool is_hosted;          /* the brokers are those of a cluster directory */
     bool has_asked;          /* running brokers were asked for what is not on this machine */
@@ -50,6 +73,19 @@ void survey_add_unseen(struct survey *s, const char *fmt, ...) G_GNUC_PRINTF(2, 
 GHashTable *survey_assignments(struct mirror *tree);
 /* Returns a text that differs if the brokers hold other logs or cached topics. It leaves out the topics' ids. */
 char *survey_holdings(const struct survey *s);
+/* Returns why a topic that the brokers do not list may be known to them all the same, or NULL. */
+const char *survey_doubt(const struct survey *s, const char *topic, bool may_be_cached);
+
+/* The result belongs to the survey. */
+struct surveyed_replica *survey_add_replica(struct survey *s, int32_t broker, const char *topic, int32_t partition);
+void survey_forget_roles(struct survey *s);
+/* Each returns NULL if there is none. */
+struct surveyed_replica *survey_replicas(const struct survey *s, const char *topic, int32_t partition);
+struct surveyed_replica *survey_find_replica(
+        const struct survey *s, int32_t broker, const char *topic, int32_t partition);
+bool survey_has_roles_of(const struct survey *s, int32_t broker);
+/* Returns whether this znode of `tree` has changed while the roles were read, so that they cannot be compared. */
+bool survey_saw_change(const struct survey *s, struct mirror *tree, const char *path);
 
 /* Returns an array that owns its struct check_log_dir. */
 GPtrArray *check_log_dirs_new(void);

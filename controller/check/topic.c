@@ -183,9 +183,14 @@ static void check_topic(struct check *c, const char *name, GHashTable *ids)
     read_states(c, &t, path);
     add_hosts(c, &t);
     check_assignment(c, path, &t, ids);
-    check_replicas(c, path, &t);
-    if (!t.deleted)
+    /* The other rules would advise starting the stopped brokers, which would then delete their replicas. */
+    bool is_unmarked = !t.deleted && check_unmarked_deletion(c, path, &t);
+    if (!is_unmarked)
+        check_replicas(c, path, &t);
+    if (!t.deleted && !is_unmarked) {
         check_partitions(c, path, &t);
+        check_roles(c, path, &t);
+    }
     document_clear(&t.doc);
     topic_assignment_free(t.assignment);
     g_array_unref(t.states);

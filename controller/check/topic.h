@@ -43,5 +43,22 @@ struct id_owner {
 void check_replicas(struct check *c, const char *path, const struct topic *t);
 /* Looks at the states of its partitions. */
 void check_partitions(struct check *c, const char *path, const struct topic *t);
+/* Compares its partitions with what the brokers do with them. */
+void check_roles(struct check *c, const char *path, const struct topic *t);
+/* If a replica is known to lead, gives the facts `kept`, its broker, and `state`, in which it goes on leading above
+ * `epoch`. Returns whether it did. */
+bool give_state_of_leader(struct look *l, const struct topic *t, const struct partition_assignment *p, int32_t epoch);
+/* Returns whether the topic is being deleted although it has no marker, and adds that finding. */
+bool check_unmarked_deletion(struct check *c, const char *path, const struct topic *t);
 /* NULL: the partition has none. */
 const struct state_node *find_state(const struct topic *t, int32_t partition);
+
+/* Parts of the cures that write a partition's state. They need the facts `topic`, `partition` and `epoch`. */
+#define WHO_LEADS                                                                                                      \
+    "# LEADER must be the replica with the longest log in the latest leader epoch, or messages are lost\n"             \
+    "# to find it, compare leader-epoch-checkpoint and the sizes in LOG_DIR/{topic}-{partition} on the brokers\n"      \
+    "# EPOCH must be higher than the last epoch in those files\n"
+#define PRINT_STATE(leader)                                                                                            \
+    "printf '{\"controller_epoch\":{epoch},\"leader\":%d,\"version\":1,\"leader_epoch\":%d,\"isr\":[%d]}' " leader     \
+    " ${EPOCH:?} " leader " > {file}\n"
+#define CHOOSE_LEADER WHO_LEADS "LEADER= EPOCH=\n" NEEDS_RAW PRINT_STATE("${LEADER:?}")

@@ -52,6 +52,14 @@ Request *metadata_request(void)
     return r;
 }
 
+Request *all_topics_request(void)
+{
+    Request *r = metadata_request();
+    ((struct MetadataRequest *)r->body)->Topics.n = -1;
+    r->question.timeout_ms = CLIENT_LARGE_RESPONSE;
+    return r;
+}
+
 /* Version 4 added AllowAutoTopicCreation. Before Kafka 2.8, which added version 11, internal topics ignore it. */
 void metadata_add_topic(Request *r, struct mirror *tree, const char *topic)
 {

@@ -24,6 +24,7 @@ bool api_versions_show_kafka4(const struct ApiVersionsResponse *versions);
 
 /* Names no topic yet. */
 Request *metadata_request(void);
+Request *all_topics_request(void);
 /* Names a topic, and requires a version in which that cannot create it. */
 void metadata_add_topic(Request *r, struct mirror *tree, const char *topic);
 

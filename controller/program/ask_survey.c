@@ -55,14 +55,6 @@ static Request *all_logs_request(void)
     return r;
 }
 
-static Request *all_topics_request(void)
-{
-    Request *r = metadata_request();
-    ((struct MetadataRequest *)r->body)->Topics.n = -1;
-    r->question.timeout_ms = CLIENT_LARGE_RESPONSE;
-    return r;
-}
-
 /* ---- responses ---- */
 
 /* A future log is on its way between two log dirs of the broker, and the metadata log is no topic. */
@@ -100,6 +92,7 @@ static void read_cache(const struct asking *a, struct surveyed_broker *broker, c
         note_failure(a, r, "metadata caches", KERR_NONE);
         return;
     }
+    broker->has_cache = true;
     WIRE_FOREACH (t, response->Topics)
         if (t->Name && !topic_name_why_bad(t->Name) && t->Partitions.n > 0)
             g_ptr_array_add(broker->cached_topics, g_strdup(t->Name));

@@ -12,11 +12,13 @@
 #include "controller/engine/cluster_files.h"
 #include "controller/engine/properties_file.h"
 #include "controller/kafka/dialect.h"
+#include "controller/kafka/lookup.h"
 #include "controller/client/client.h"
 #include "controller/client/settings.h"
 #include "fs/base/explain.h"
 #include "fs/base/input.h"
 #include "fs/base/log.h"
+#include "controller/program/ask_roles.h"
 #include "controller/program/ask_survey.h"
 #include "controller/program/asked.h"
 #include "controller/program/log_dirs.h"
@@ -109,6 +111,8 @@ static int ask_brokers(struct findings *f, char **ret_why)
         return rc;
     g_autoptr(GArray) settings = remote_settings_ask(f->client, f->tree);
     ask_survey(f->client, f->tree, f->brokers, f->survey);
+    if (dialect_has_znodes(&f->dialect) && !lookup_is_migrating(f->tree))
+        ask_roles(f->client, f->tree, f->survey);
     for (guint i = 0; i < settings->len; i++) {
         struct remote_settings *r = &g_array_index(settings, struct remote_settings, i);
         if (r->config && !find_broker(f->brokers, r->broker))
@@ -158,8 +162,17 @@ static bool reread_assignments(const struct findings *f)
     if (f->survey->is_unconfirmed)
         survey_add_unseen(f->survey, "possible leftovers of deleted topics (the topics could not be read again%s%s)",
                 why ? ": " : "", why ? why : "");
-    mirror_free(tree);
+    f->survey->later = tree;
     return true;
+}
+
+/* Brokers apply a state a moment after it is written, so a difference counts only if it is still there after a pause.
+ * The tree is read again afterwards, which shows whether the state has changed meanwhile. */
+static void ask_roles_again(const struct findings *f)
+{
+    enum { PAUSE_SECONDS = 2 };
+    sleep(PAUSE_SECONDS);
+    ask_roles(f->client, f->tree, f->survey);
 }
 
 /* ---- reporting ---- */
@@ -201,7 +214,9 @@ static int report_source(const struct findings *f, const struct options *o, bool
             .survey = f->survey,
             .incomplete = incomplete || f->faults->len > 0};
     struct check_report *report = check_run(&source);
-    if ((report->unassigned > 0 || report->unproven->len > 0) && reread_assignments(f)) {
+    if (report->role_findings > 0)
+        ask_roles_again(f);
+    if ((report->unassigned > 0 || report->unproven->len > 0 || report->role_findings > 0) && reread_assignments(f)) {
         if (f->client && !f->survey->is_unconfirmed)
             ask_by_name(f->client, f->tree, report->unproven, f->survey);
         check_report_free(report);

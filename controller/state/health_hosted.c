@@ -99,8 +99,8 @@ static bool repeats_broker_down(const struct snapshot *s, const struct finding *
 
 static void count_faults(const struct health_reading *r, const struct survey *survey, struct counted_faults *counted)
 {
-    static const char *const leftovers[] = {
-            "log-dir-leftover", "log-dir-stray", "topic-cache-leftover", "topic-config-orphan", NULL};
+    static const char *const leftovers[] = {"log-dir-leftover", "log-dir-stray", "topic-cache-leftover",
+            "topic-config-orphan", "delete-marker-left", NULL};
     struct check_report *report = check_with_survey(r->file, survey);
     counted->count = 0;
     g_clear_pointer(&counted->first, g_free);
@@ -123,7 +123,7 @@ static void count_faults(const struct health_reading *r, const struct survey *su
 static void read_faults(struct health_reading *r, const struct survey *survey, int64_t zxid)
 {
     struct counted_faults *counted = &r->file->state->counted;
-    char *holdings = survey->failure ? NULL : survey_holdings(survey);
+    char *holdings = survey->failure || survey->has_roles ? NULL : survey_holdings(survey);
     if (!holdings || counted->zxid != mirror_zxid(r->query->tree) || g_strcmp0(holdings, counted->holdings) != 0)
         count_faults(r, survey, counted);
     g_free(counted->holdings);

@@ -21,17 +21,22 @@ static void add_deletion(struct health_reading *r, const char *topic)
     struct state_file of_topic = *r->file;
     g_autoptr(GString) state = g_string_new(NULL);
     g_autofree char *marker = path_join(DELETE_TOPICS, topic);
-    struct zstat stat;
-    if (mirror_get(q->tree, marker, NULL, &stat) != ZOK) /* It has just ended. */
+    struct zstat stat = {0};
+    bool is_marked = mirror_get(q->tree, marker, NULL, &stat) == ZOK;
+    if (!is_marked && !lookup_topic_exists(q->tree, topic)) /* It has just ended. */
         return;
     of_topic.topic = topic;
     show_view(&of_topic, (struct view_request){.view = VIEW_DELETION}, state);
     if (q->failure.err == ENOENT)
         query_take_failure(q);
+    if (!is_marked && (state->len == 0 || g_str_has_prefix(state->str, "none")))
+        return;
     struct topic_deletion *d = wire_add(q->memory, r->snapshot->deletions);
     *d = (struct topic_deletion){.topic = query_format(q, "%s", topic), .marked_ms = stat.ctime};
     if (g_str_has_prefix(state->str, INELIGIBLE))
         d->ineligible = query_format(q, "%s", g_strchomp(state->str) + strlen(INELIGIBLE));
+    else if (!is_marked)
+        d->ineligible = "its deletion goes on without a marker, until the next controller election";
 }
 
 static void read_deletions(struct health_reading *r)
@@ -48,6 +53,10 @@ static void read_deletions(struct health_reading *r)
     if (err != 0)
         query_fail(q, err, DELETE_TOPICS " cannot be read: %s", g_strerror(err));
     g_autoptr(GPtrArray) topics = mirror_children(q->tree, DELETE_TOPICS);
+    /* With -o norepair, a deletion goes on after its marker was removed. */
+    WIRE_FOREACH (t, r->snapshot->topics.topics)
+        if (topics && q->facts.hosted_brokers && t->is_deleting && !lookup_topic_is_marked(q->tree, t->name))
+            g_ptr_array_add(topics, g_strdup(t->name));
     if (topics)
         g_ptr_array_sort(topics, text_compare);
     for (guint i = 0; topics && i < topics->len; i++)

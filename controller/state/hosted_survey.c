@@ -19,6 +19,30 @@ struct disk_scan {
 
 /* ---- the brokers' memory ---- */
 
+struct role_reading {
+    struct survey *survey;
+    const struct hosted_view *broker;
+};
+
+static bool add_role(void *role_reading, const struct replica_view *view)
+{
+    const struct role_reading *reading = role_reading;
+    struct surveyed_replica *r =
+            survey_add_replica(reading->survey, reading->broker->id, view->topic->name, view->partition);
+    r->is_unknown = view->role == REPLICA_OFFLINE;
+    r->leads = view->role == REPLICA_LEADER;
+    r->leader_epoch = view->leader_epoch;
+    g_strlcpy(r->topic_id, view->topic->id, sizeof r->topic_id);
+    if (view->dir >= 0)
+        r->log_dir = relocated_path(reading->broker->now.log_dirs[view->dir]);
+    if (r->leads) {
+        r->partition_epoch = view->partition_epoch;
+        r->replicas = broker_ids_ref(view->replicas);
+        r->isr = broker_ids_ref(view->isr);
+    }
+    return true;
+}
+
 static void add_broker(void *survey, const struct hosted_view *b)
 {
     struct survey *s = survey;
@@ -36,6 +60,11 @@ static void add_broker(void *survey, const struct hosted_view *b)
         else
             survey_add_unseen(s, "log dir %s (it is offline)", b->now.log_dirs[i]);
     }
+    /* A cluster that repairs edits keeps its brokers' roles equal to the tree, so those need not be read. */
+    broker->has_roles = !broker_repairs(b->now.core) && broker_controller_id(b->now.core) >= 0;
+    s->has_roles |= broker->has_roles;
+    if (broker->has_roles)
+        broker_each_replica(b->now.core, add_role, &(struct role_reading){s, b});
     s->is_of_copy |= full_logs_adopt(b->now.full_logs); /* Adopted log dirs come with a tree from a backup. */
 }
 
@@ -145,6 +174,7 @@ struct survey *hosted_survey(struct mirror *tree, const struct brokers_port *bro
     *stuck = NULL;
     g_autofree struct disk_scan *scan = g_new0(struct disk_scan, 1);
     scan->survey = new_survey();
+    scan->survey->roles_zxid = mirror_zxid(tree);
     scan->survey->assignments = survey_assignments(tree);
     scan->survey->is_unconfirmed = !scan->survey->assignments;
     int err = brokers->inspect(brokers->ctx, -1, add_broker, scan->survey);

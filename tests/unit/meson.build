@@ -51,7 +51,7 @@ rooms = {
     'config': [config_fixture, ['brokers', 'manager', 'node_name', 'notification', 'quota', 'random', 'topics', 'validate',
         'value']],
     'clone': [[clone_dep, saved_dep], ['clone']],
-    'check': [check_tree, ['check', 'leftovers']],
+    'check': [check_tree, ['check', 'leftovers', 'roles']],
     'kraft': [kraft_fixture, ['follow', 'kraft', 'quorum']],
     'bootstrap': [bootstrap_dep, ['connection']],
     'core': [core_fixture, ['broker_change', 'change_words', 'controller_election', 'deletion', 'faults', 'isr_change',
