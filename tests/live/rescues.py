@@ -1,0 +1,234 @@
+"""The repairs that --check prints after an edit by hand, run through zk:// on topics that have messages.
+
+tests/e2e/norepair.bats has the same findings and repairs on a hosted cluster.
+"""
+import json
+import re
+import threading
+
+from clusters import Real
+from servers import ZooKeeperMode
+from story import equal, eventually, find, scaled
+from suite import suite
+
+SETTINGS = '''\
+auto.create.topics.enable=false
+auto.leader.rebalance.enable=false
+controlled.shutdown.retry.backoff.ms=100
+replica.fetch.backoff.ms=20
+replica.fetch.wait.max.ms=100
+'''
+KEPT = 'retention.ms=-1'
+
+
+def findings(c, topic):
+    """Returns the findings about the topic, by rule."""
+    report = json.loads(c.sh(f'"$KAFKAFS" --check --json --fail-on= {c.source}'))
+    return {finding['rule']: finding for finding in report['findings'] if topic in finding['path'].split('/')}
+
+
+def cure(c, topic, rule):
+    found = findings(c, topic)
+    assert rule in found, f'{rule} is not among {found}'
+    return '\n'.join(found[rule]['cure'])
+
+
+def run_with_election(c, commands):
+    """Runs commands that remove /controller, and waits until the next controller has told the brokers."""
+    epoch = int(c.read('controller_epoch'))
+    c.sh(commands)
+    eventually(lambda: equal(int(c.read('controller_epoch')), epoch + 1))
+    # A controller handles a new topic only after its start.
+    c.topic(f'elected{epoch}', ','.join(map(str, c.brokers)))
+
+
+def elect(c):
+    run_with_election(c, 'rm controller')
+
+
+def start(c, broker):
+    c.servers.start(broker)
+    c.connect(c.brokers)
+    c.shows('brokers', ' '.join(map(str, c.brokers)))
+
+
+def restart(c, broker):
+    c.servers.stop(broker)
+    start(c, broker)
+
+
+def edit(c, path, **fields):
+    file = c.root / path
+    file.write_text(json.dumps(json.loads(file.read_text()) | fields))
+
+
+def state_of(topic):
+    return f'brokers/topics/{topic}/partitions/0/state'
+
+
+def works(c, topic, isr, messages=100):
+    """The topic has kept its messages, takes more, and has no finding but for leftovers."""
+    c.shows(f'isr {topic}', isr)
+    c.shows(f'count {topic}', str(messages))
+    c.produce(topic, 10)
+    c.shows(f'count {topic}', str(messages + 10))
+    equal(set(findings(c, topic)) - {'log-dir-leftover'}, set())
+
+
+def stuck_deletion(c, topic, assignment):
+    c.full_topic(topic, assignment, KEPT)
+    c.kill_broker(3)
+    c.sh(f'touch admin/delete_topics/{topic}')
+    eventually(lambda: equal(json.loads(c.read(state_of(topic)))['leader'], -1))
+    eventually(lambda: equal([broker for broker in c.brokers if (c.log_dir(broker) / f'{topic}-0').exists()], []))
+    c.shows(f'topics {topic}', 'none')
+
+
+def rescue(c, topic, assignment):
+    stuck_deletion(c, topic, assignment)
+    find("copy the stopped brokers' directories first", cure(c, topic, 'delete-stuck'))
+    c.sh(f'rm admin/delete_topics/{topic}')
+    run_with_election(c, cure(c, topic, 'delete-unmarked'))
+    start(c, 3)
+    works(c, topic, assignment)
+
+
+def an_election_alone_loses_the_messages(c):
+    stuck_deletion(c, 'emptied', '1,3')
+    c.sh('rm admin/delete_topics/emptied')
+    elect(c)
+    start(c, 3)
+    works(c, 'emptied', '1,3', messages=0)
+
+
+def a_marker_that_is_left_and_an_old_directory(c):
+    stuck_deletion(c, 'again', '1,3')
+    c.sh('rm -r brokers/topics/again')
+    find('^rm admin/delete_topics/again$', cure(c, 'again', 'delete-marker-left'))
+    c.sh('''printf %s '{"version":1,"partitions":{"0":[1,3]}}' > brokers/topics/again''')
+    c.shows('leaders again', '1')
+    c.produce('again')
+    c.sh(find(r'cluster: (rm .*)$', cure(c, 'again', 'delete-marker-old')))
+    elect(c)
+    start(c, 3)
+    move = find(r'broker: (mv .*)$', eventually(lambda: cure(c, 'again', 'log-dir-other-topic')))
+    c.shows('isr again', '1')
+    c.servers.stop(3)
+    c.sh(move.replace('LOG_DIR', str(c.log_dir(3))).replace('BACKUP', '"$W/backup"'))
+    start(c, 3)
+    works(c, 'again', '1,3')
+
+
+def an_ignored_state(c, topic, elects, **fields):
+    c.full_topic(topic, '1,2', KEPT)
+    edit(c, state_of(topic), **fields)
+    if elects:
+        elect(c)
+    run_with_election(c, cure(c, topic, 'state-ignored'))
+    c.shows(f'leaders {topic}', '1')
+    works(c, topic, '1,2')
+
+
+def a_follower_that_was_replaced_in_the_assignment(c):
+    c.full_topic('replaced', '1,2', KEPT)
+    edit(c, 'brokers/topics/replaced/.data', partitions={'0': [1, 3]})
+    elect(c)
+    commands = cure(c, 'replaced', 'state-isr-stranger')
+    run_with_election(c, commands + '\n' + find(r'and then: (rm .*)$', commands))
+    works(c, 'replaced', '1,3')
+
+
+def a_leader_that_was_replaced_in_the_assignment(c):
+    c.full_topic('deposed', '1,2', KEPT)
+    edit(c, 'brokers/topics/deposed/.data', partitions={'0': [2, 3]})
+    elect(c)
+    commands = cure(c, 'deposed', 'state-leader-stranger').replace('LEADER= EPOCH=', 'LEADER=2 EPOCH=1')
+    run_with_election(c, commands + '\n' + find(r'and then: (rm .*)$', commands))
+    works(c, 'deposed', '2,3')
+
+
+def a_removed_state(c, topic, elects):
+    c.full_topic(topic, '1,2', KEPT)
+    for replicas in '2,1', '1,2', '2,1', '1,2':  # Each move raises the leader epoch and the state's version.
+        c.given(f'move {topic} {replicas}')
+        c.shows(f'replicas {topic}', replicas)
+        c.shows('moves', 'none')
+    c.sh(f'rm {state_of(topic)}')
+    if elects:
+        elect(c)
+    run_with_election(c, cure(c, topic, 'state-ignored'))
+    find('restart the brokers', cure(c, topic, 'state-ignored'))
+    for broker in 1, 2:
+        restart(c, broker)
+    works(c, topic, '1,2')
+
+
+def a_forced_leader_of_an_offline_partition(c):
+    c.full_topic('forced', '3,2', KEPT)
+    c.servers.stop(2)
+    c.servers.stop(3)
+    start(c, 2)
+    state = json.loads(c.read(state_of('forced')))
+    equal(state['leader'], -1)
+    edit(c, state_of('forced'), leader=2, isr=[2], leader_epoch=state['leader_epoch'] + 1)
+    run_with_election(c, find(r'are lost: (rm .*)$', cure(c, 'forced', 'state-ignored')))
+    start(c, 3)
+    works(c, 'forced', '2,3')
+
+
+def a_deletion_without_a_state(c):
+    c.full_topic('stateless', '1,2', KEPT)
+    c.sh(f'rm {state_of("stateless")}; touch admin/delete_topics/stateless')
+    c.shows('topics stateless', 'none')
+    run_with_election(c, find(r'and then: (rm .*)$', cure(c, 'stateless', 'delete-state-missing')))
+    eventually(lambda: equal(c.exists('brokers/topics/stateless'), False))
+    equal(list(c.dir.glob('node-*/stateless-0')), [])
+
+
+def restarts_and_elections_cause_no_finding(c):
+    c.topic('busy', '/'.join(['1,2,3', '2,3,1', '3,1,2'] * 10))
+    reports, done = [], threading.Event()
+
+    def check():
+        while not done.is_set():
+            reports.append(c.attempt(f'"$KAFKAFS" --check {c.source}')[1])
+    checker = threading.Thread(target=check)
+    checker.start()
+    try:
+        for broker in [1, 2, 3] * scaled(1, 10):
+            restart(c, broker)
+            c.shows('isr busy', '/'.join(['1,2,3'] * 30))
+            c.ask('elect')
+            elect(c)
+    finally:
+        done.set()
+        checker.join()
+    assert len(reports) > 10, reports
+    equal(re.findall(r'^\w+ (?:state-ignored|log-dir-other-topic|delete-\S+) .*', '\n'.join(reports), re.M), [])
+
+
+@suite('rescues', stage='extended')
+def rescues(run):
+    c = run.cluster(Real, run.judge(), 'rescues')
+    c.servers = ZooKeeperMode(c.dir, '3.9.1', SETTINGS)
+    c.servers.start(1, 2, 3)
+    c.source, c.options = f'zk://{c.servers.zookeeper}', 'write,raw'
+    c.attach()
+    for name, *test in (
+            ('restarts and elections cause no finding', restarts_and_elections_cause_no_finding),
+            ('a rescue keeps the messages of a stopped broker', rescue, 'alone', '3'),
+            ('a rescue keeps them beside an emptied replica', rescue, 'beside', '1,3'),
+            ('control: an election alone loses them', an_election_alone_loses_the_messages),
+            ('a marker that is left, and an old directory', a_marker_that_is_left_and_an_old_directory),
+            ('a forced leader without an election', lambda c: an_ignored_state(c, 'unelected', False, leader=2, leader_epoch=1)),
+            ('a forced leader in the same epoch', lambda c: an_ignored_state(c, 'same', True, leader=2)),
+            ('a rewritten ISR', lambda c: an_ignored_state(c, 'shrunk', False, isr=[1])),
+            ('a forced leader of an offline partition', a_forced_leader_of_an_offline_partition),
+            ('a follower that was replaced in the assignment', a_follower_that_was_replaced_in_the_assignment),
+            ('a leader that was replaced in the assignment', a_leader_that_was_replaced_in_the_assignment),
+            ('a removed state', a_removed_state, 'removed', False),
+            ('a removed state after an election', a_removed_state, 'recreated', True),
+            ('a deletion without a state', a_deletion_without_a_state)):
+        if not run.test(f'rescues: {name}', test[0], c, *test[1:]) and len(c.brokers) < 3:
+            c.servers.start(*{1, 2, 3} - set(c.brokers))
+            c.connect(c.brokers)
