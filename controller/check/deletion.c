@@ -10,47 +10,58 @@
 
 /* ---- a deletion without its marker ---- */
 
-/* Returns the replicas that cannot have been deleted, if a running replica would be elected instead. Otherwise returns
- * NULL. A deletion takes the leader away, so a partition that still has one has lost nothing. */
+/* Returns the replicas that may still have the partition's messages. */
 static struct broker_ids *find_stopped(
-        const struct check *c, const struct partition_assignment *p, const struct leader_and_isr *state)
+        const struct check *c, const struct partition_assignment *p, const struct broker_ids *isr)
 {
     g_autoptr(GArray) stopped = g_array_new(FALSE, FALSE, sizeof(int32_t));
-    bool would_elect = false;
     for (uint32_t i = 0; i < p->replicas->n; i++) {
         int32_t id = p->replicas->id[i];
-        if (is_live(c, id))
-            would_elect |= broker_ids_contain(state->isr, id);
-        else if (!broker_ids_contain(p->adding, id))
+        if (!is_live(c, id) && (broker_ids_contain(isr, id) || !broker_ids_contain(p->adding, id)))
             g_array_append_val(stopped, id);
     }
-    if (state->leader != LEADER_NONE || !would_elect || stopped->len == 0)
-        return NULL;
     return broker_ids_new((const int32_t *)(void *)stopped->data, stopped->len);
 }
 
-/* Gives the commands that keep the emptied replicas from being elected, as the fact `protect`. */
+/* Appends the command that takes the emptied replicas out of the ISR, so that none of them is elected. */
+static void add_protection(const struct check *c, const struct topic *t, const struct partition_assignment *p,
+        const struct leader_and_isr *state, GString *commands)
+{
+    g_autoptr(BrokerIds) stopped = find_stopped(c, p, state->isr);
+    g_autoptr(BrokerIds) running_members = broker_ids_without(state->isr, stopped);
+    g_autoptr(BrokerIds) outside = broker_ids_without(stopped, state->isr);
+    bool would_elect = running_members->n > 0;
+    struct broker_ids *isr = would_elect ? stopped : outside;
+    if (isr->n == 0 || state->isr->n == 0)
+        return;
+    g_autofree char *name = text_shell_word(t->name);
+    /* A deletion leaves one member in the ISR. The tree does not show whether it was emptied before it stopped. */
+    if (!would_elect)
+        g_string_append_printf(
+                commands, "# only if broker %d has no directory %s-%d: ", state->isr->id[0], name, p->partition);
+    g_autoptr(Bytes) text = leader_and_isr_encode(&(struct leader_and_isr){.leader = LEADER_NONE,
+            .leader_epoch = state->leader_epoch + 1,
+            .controller_epoch = state->controller_epoch,
+            .isr = isr});
+    g_string_append_printf(
+            commands, "printf %%s '%s' > brokers/topics/%s/partitions/%d/state\n", text->data, name, p->partition);
+}
+
+/* Gives those commands as the fact `protect`. A deletion takes the leader away, so a partition that still has one has
+ * lost nothing. */
 static bool give_protection(struct look *l)
 {
     const struct topic *t = l->thing;
     g_autoptr(GString) commands = g_string_new(NULL);
-    g_autofree char *name = text_shell_word(t->name);
     for (guint i = 0; i < t->assignment->partitions->len; i++) {
         const struct partition_assignment *p =
                 &g_array_index(t->assignment->partitions, struct partition_assignment, i);
         const struct state_node *node = find_state(t, p->partition);
-        __attribute__((cleanup(leader_and_isr_clear))) struct leader_and_isr state = {0};
-        if (!node || !leader_and_isr_decode(node->data, &state, NULL) || state.leader_epoch == INT32_MAX)
-            continue;
-        g_autoptr(BrokerIds) stopped = find_stopped(l->check, p, &state);
-        if (!stopped)
-            continue;
-        g_autoptr(Bytes) text = leader_and_isr_encode(&(struct leader_and_isr){.leader = LEADER_NONE,
-                .leader_epoch = state.leader_epoch + 1,
-                .controller_epoch = state.controller_epoch,
-                .isr = stopped});
-        g_string_append_printf(
-                commands, "printf %%s '%s' > brokers/topics/%s/partitions/%d/state\n", text->data, name, p->partition);
+        struct leader_and_isr state = {0};
+        bool is_readable = node && leader_and_isr_decode(node->data, &state, NULL);
+        if (is_readable && state.leader == LEADER_NONE && state.leader_epoch < INT32_MAX)
+            add_protection(l->check, t, p, &state, commands);
+        leader_and_isr_clear(&state);
     }
     return phrase(l, "protect", commands->str);
 }

@@ -69,6 +69,9 @@ static void marker_removed(struct controller *c, struct deletion *d)
         return; /* The TopicChange that follows ends the deletion. */
     }
     if (t && !controller_repairs(c, REPAIR_WITHDRAWAL, path)) {
+        if (!d->started) { /* Otherwise the mount has already warned. */
+            complain(c, 0, path, "the deletion stays queued until the next controller election (rm controller)");
+        }
         return;
     }
     emit(c, "topic %s deletion withdrawn", d->name);

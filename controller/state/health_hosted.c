@@ -62,7 +62,8 @@ static void find_missing(struct health_reading *r, const struct inventory *v, co
         WIRE_FOREACH (replica, p->replicas) {
             bool is_absent = !g_hash_table_contains(found, replica) &&
                              g_hash_table_contains(surveyed, GINT_TO_POINTER(replica->broker));
-            if (is_absent && needs_directory(s, p, replica) && !has_changed(r->query->tree, t->name, zxid))
+            if (is_absent && !t->is_deleting && needs_directory(s, p, replica) &&
+                    !has_changed(r->query->tree, t->name, zxid))
                 *wire_add(s->memory, s->missing) = (struct missing_replica){t->name, p->id, replica->broker};
         }
     }

@@ -113,7 +113,7 @@ ordinary_life() {
     settle
     is "$(ls "$M/admin/delete_topics")" ''
     is "$(findings)" 'delete-unmarked /brokers/topics/a'
-    grep '^warning deletion-stuck a ' "$M/.state/tables/problems"
+    is "$(cut -d' ' -f2 "$M/.state/tables/problems" | sort | xargs)" 'broker-down deletion-stuck metadata'
     start_broker 3
     gone a
     is_healthy
@@ -136,6 +136,19 @@ ordinary_life() {
     is_healthy
 }
 
+@test "the printed rescue also passes over a replica that was emptied before its broker stopped" {
+    start_kafkafs -o norepair
+    stuck a '{"0":[2,3]}'
+    kill_broker 2
+    rmdir "$M/admin/delete_topics/a"
+    settle
+    (cd "$M" && cure delete-unmarked | sed 's/^# only if broker 2 has no directory a-0: //' | sh -e)
+    start_broker 2
+    is "$(leader a 0)" -1
+    start_broker 3
+    is "$(leader a 0) $(in_sync a 0)" '3 2,3'
+}
+
 @test "control: with only an election, the emptied replica leads" {
     start_kafkafs -o norepair
     stuck a '{"0":[1,3]}'
@@ -156,6 +169,22 @@ ordinary_life() {
     grep '^warning deletion-stuck a .*without a marker' "$M/.state/tables/problems"
     echo running >"$M/.state/brokers/2/deletion"
     settle
+    gone a
+}
+
+@test "a deletion that waits for a move stays queued without its marker, and says so" {
+    start_kafkafs -o norepair
+    topic a '{"0":[1]}'
+    settle
+    kill_broker 3
+    put "$M/admin/reassign_partitions" '{"version":1,"partitions":[{"topic":"a","partition":0,"replicas":[3]}]}'
+    settle
+    delete_topic a
+    settle
+    run -0 rmdir "$M/admin/delete_topics/a"
+    settle
+    reason 'WARN /admin/delete_topics/a: the deletion stays queued until the next controller election'
+    start_broker 3
     gone a
 }
 

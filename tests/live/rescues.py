@@ -93,6 +93,16 @@ def rescue(c, topic, assignment):
     works(c, topic, assignment)
 
 
+def a_rescue_after_the_emptied_broker_has_stopped(c):
+    stuck_deletion(c, 'late', '2,3')
+    c.kill_broker(2)
+    c.sh('rm admin/delete_topics/late')
+    run_with_election(c, cure(c, 'late', 'delete-unmarked').replace('# only if broker 2 has no directory late-0: ', ''))
+    start(c, 2)
+    start(c, 3)
+    works(c, 'late', '2,3')
+
+
 def an_election_alone_loses_the_messages(c):
     stuck_deletion(c, 'emptied', '1,3')
     c.sh('rm admin/delete_topics/emptied')
@@ -218,6 +228,7 @@ def rescues(run):
             ('restarts and elections cause no finding', restarts_and_elections_cause_no_finding),
             ('a rescue keeps the messages of a stopped broker', rescue, 'alone', '3'),
             ('a rescue keeps them beside an emptied replica', rescue, 'beside', '1,3'),
+            ('a rescue keeps them after the emptied broker has stopped', a_rescue_after_the_emptied_broker_has_stopped),
             ('control: an election alone loses them', an_election_alone_loses_the_messages),
             ('a marker that is left, and an old directory', a_marker_that_is_left_and_an_old_directory),
             ('a forced leader without an election', lambda c: an_ignored_state(c, 'unelected', False, leader=2, leader_epoch=1)),

@@ -157,6 +157,9 @@ static void test_a_deletion_without_its_marker(void **state)
     expect("unknown", emptied, survey, rule, "\"leader\":-1,\"version\":1,\"leader_epoch\":5,\"isr\":[3]}' > brokers/");
     expect("cached", emptied, cached, rule, NULL);
     expect("no replica was emptied", TOPIC("[3]") STATE(-1, 4, "[3]"), survey, rule, "-o raw:\nrm -f controller\n");
+    expect("a replica that may have been emptied before it stopped", TOPIC("[3,4]") STATE(-1, 4, "[3]"), survey, rule,
+            "\n# only if broker 3 has no directory t-0: printf %s "
+            "'{\"controller_epoch\":0,\"leader\":-1,\"version\":1,\"leader_epoch\":5,\"isr\":[4]}' > brokers/");
     expect("no advice to start the broker", TOPIC("[3]") STATE(-1, 4, "[3]"), survey, "topic-all-replicas-retired",
             NULL);
     survey_name_topic(survey, "t")->doubt = "this user lacks the Describe permission";
