@@ -316,6 +316,22 @@ ordinary_life() {
     gone a
 }
 
+@test "an election that would leave Kafka without a controller is named before, and warned of" {
+    start_kafkafs -o raw,norepair
+    topic a '{"0":[1],"1":[1]}'
+    settle
+    kill_broker 3
+    put "$M/admin/reassign_partitions" '{"version":1,"partitions":[{"topic":"a","partition":1,"replicas":[3]}]}'
+    settle
+    rm "$(state_file a 0)" "$(state_file a 1)"
+    delete_topic a
+    settle
+    is "$(findings)" 'delete-moving /admin/delete_topics/a'
+    begin_command
+    elect
+    is "$(reasons | grep -o '/brokers/[^:]*: .*every new controller would fail' | cut -d: -f1)" /brokers/topics/a/partitions/1/state
+}
+
 @test "a state with a higher controller epoch does not replace the controller" {
     start_kafkafs -o norepair
     topic a '{"0":[2,3]}'
