@@ -47,8 +47,9 @@ def data_file(node):
 
 
 class Cluster:
-    def __init__(self, program, scratch, conf):
+    def __init__(self, program, scratch, conf, options):
         self.program = program
+        self.options = ",".join(["raw", *options])
         self.mountpoint = scratch / "mnt"
         self.state = self.mountpoint / ".state"
         self.directory = scratch / "cluster"
@@ -84,7 +85,7 @@ class Cluster:
         self.properties_file(broker).write_text("".join(f"{key}={value}\n" for key, value in settings.items()))
 
     def mount(self):
-        self.daemon = Daemon(self.program, self.directory, self.mountpoint, ["-o", "raw"], self.daemon_log)
+        self.daemon = Daemon(self.program, self.directory, self.mountpoint, ["-o", self.options], self.daemon_log)
         # Killing a hung daemon turns a blocked file operation into an error.
         self.watchdog = threading.Timer(WATCHDOG_SECONDS, self.daemon.kill)
         self.watchdog.daemon = True
@@ -148,10 +149,10 @@ class Cluster:
 
 
 @contextlib.contextmanager
-def scratch_cluster(program, conf):
+def scratch_cluster(program, conf, options):
     """Yields a cluster that is ready to mount. Removes its process, mounts and files afterwards."""
     with tempfile.TemporaryDirectory(prefix="kafkafs-golden.") as scratch:
-        cluster = Cluster(program, Path(scratch).resolve(), conf)
+        cluster = Cluster(program, Path(scratch).resolve(), conf, options)
         cluster.mountpoint.mkdir()
         cluster.directory.mkdir()
         for broker in BROKERS:

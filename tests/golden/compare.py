@@ -26,7 +26,7 @@ def as_recorded(path, data):
     return {key: "*" if key in VOLATILE_FIELDS else field for key, field in value.items()}
 
 
-def describe(path, node, scenario):
+def describe(path, node, scenario, stage):
     """Returns the compared parts of a node as text."""
     if node is None:
         return "no node"
@@ -37,6 +37,8 @@ def describe(path, node, scenario):
         data = data | {"isr": sorted(data["isr"])}
         if path in scenario.ignored_leader_epochs:
             data["leader_epoch"] = "*"
+        if path in stage.ignored_epochs:
+            data |= {"leader_epoch": "*", "controller_epoch": "*"}
     return json.dumps(data, sort_keys=True) + (" (ephemeral)" if node.get("ephemeral") else "")
 
 
@@ -48,8 +50,8 @@ def tree_differences(cluster, scenario, stage):
     for path in sorted(stage.tree | tree):
         if path.split("/")[1] == "zookeeper":
             continue
-        expected = describe(path, stage.tree.get(path), scenario)
-        actual = describe(path, tree.get(path), scenario)
+        expected = describe(path, stage.tree.get(path), scenario, stage)
+        actual = describe(path, tree.get(path), scenario, stage)
         if actual != expected:
             yield f"node {path}: expected {expected}, got {actual}"
 

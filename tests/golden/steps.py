@@ -7,10 +7,19 @@ import subprocess
 from cluster import data_file
 
 
-def write(file, flags, data=""):
+def encode(data):
     text = data if isinstance(data, str) else json.dumps(data, separators=(",", ":"))
+    return text.encode()
+
+
+def edited(document, fields):
+    """Returns the document with these fields replaced. A string such as "+1" is added to the old number."""
+    return document | {key: document[key] + int(value) if isinstance(value, str) else value for key, value in fields.items()}
+
+
+def write(file, flags, data=""):
     with open(os.open(file, os.O_WRONLY | flags, 0o644), "wb") as stream:
-        stream.write(text.encode())
+        stream.write(encode(data))
 
 
 def create_node(cluster, path, data=""):
@@ -35,6 +44,10 @@ def put_node(cluster, path, data):
     else:
         node.parent.mkdir(parents=True, exist_ok=True)
         create_node(cluster, path, data)
+
+
+def edit_node(cluster, path, fields):
+    set_node(cluster, path, edited(json.loads(data_file(cluster.node(path)).read_bytes()), fields))
 
 
 def delete_node(cluster, path):
@@ -105,6 +118,7 @@ ACTIONS = {
     "seq": create_sequential_node,
     "set": set_node,
     "put": put_node,
+    "edit": edit_node,
     "delete": delete_node,
     "kill": kill_broker,
     "kills": kill_brokers,

@@ -419,10 +419,18 @@ fuzz() {
 
 # ---- what does not fit in CI ------------------------------------------------------------------------------------------
 
+# The seeds of the kept recordings are below 1000, so these sequences are other ones.
+new_recordings() {
+    local seeds
+    mapfile -t seeds < <(seq $((SEED * 1000 + 1)) $((SEED * 1000 + 10)))
+    can_mount recordings ${#seeds[@]} || return
+    in_memory tap recordings tests/golden/record build/kafkafs "${seeds[@]}"
+}
 stage_extended() {
     local -x EXTENDED=1
     live_suites extended kafka-4.4 kafka-2.8 kafka-3.9 zk state-combined state-dedicated
     campaigns extended-faults kafka kafka_soak
+    new_recordings
     stage_bench
     if built asan; then
         asan_unit_tests --suite slow_asan

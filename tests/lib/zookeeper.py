@@ -77,6 +77,10 @@ class Session:
         if self.ask(CREATE, path, data) is None:
             raise RuntimeError(f'ZooKeeper: create {path}: no parent')
 
+    def create_sequential(self, prefix, data):
+        self._send(CREATE, buffer(prefix.encode()) + buffer(data) + ANYBODY + struct.pack('>i', 2))
+        self._answer()
+
     def set(self, path, data):
         if self.ask(SET_DATA, path, data) is None:
             raise RuntimeError(f'ZooKeeper: no {path}')
@@ -94,10 +98,19 @@ class Session:
         b = self.ask(GET_DATA, path)
         return b and b[4:4 + max(0, struct.unpack('>i', b[:4])[0])]
 
+    def node(self, path):
+        """Returns the node's data, its version and whether it is ephemeral, or None if it does not exist."""
+        b = self.ask(GET_DATA, path)
+        if not b:
+            return None
+        length, = struct.unpack('>i', b[:4])
+        version, _, _, owner = struct.unpack_from('>iiiq', b, 4 + max(0, length) + 32)
+        return None if length < 0 else b[4:4 + length], version, owner != 0
+
     def version(self, path):
         """How often its data were set since it was made; None: it is not there."""
-        b = self.ask(GET_DATA, path)
-        return b and struct.unpack_from('>i', b, 4 + max(0, struct.unpack('>i', b[:4])[0]) + 32)[0]
+        found = self.node(path)
+        return found and found[1]
 
     def children(self, path):
         b = self.ask(GET_CHILDREN, path)
