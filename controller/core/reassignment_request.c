@@ -56,8 +56,9 @@ static void leave_out_without_state(struct controller *c, GArray *entries, GHash
     for (guint i = 0; i < entries->len && !c->moved; i++) {
         struct reassignment_entry *e = &g_array_index(entries, struct reassignment_entry, i);
         const struct partition *p = context_partition(&c->ctx, e->topic, e->partition);
-        if (p && p->reassigning && p->has_leadership && !g_hash_table_contains(refused, e) &&
-                partition_state_is_missing(c, p)) {
+        /* With -o norepair, a partition that is taken for its removed predecessor is offline without a state. */
+        bool had_state = p && (p->has_leadership || p->status == PARTITION_OFFLINE);
+        if (had_state && p->reassigning && !g_hash_table_contains(refused, e) && partition_state_is_missing(c, p)) {
             complain(c, ENOENT, REASSIGN_PARTITIONS,
                     "%s-%d was skipped: its partition state was removed; to move it, elect a new controller (rm "
                     "controller)",
