@@ -70,7 +70,8 @@ static void marker_removed(struct controller *c, struct deletion *d)
     }
     if (t && !controller_repairs(c, REPAIR_WITHDRAWAL, path)) {
         if (!d->started) { /* Otherwise the mount has already warned. */
-            complain(c, 0, path, "the deletion stays queued until the next controller election (rm controller)");
+            complain(c, 0, path,
+                    "the deletion stays queued until the next controller election (rm controller). " BEGUN_IN_KAFKA);
         }
         return;
     }

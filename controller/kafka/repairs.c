@@ -8,8 +8,8 @@ const char *repair_warning(enum repair repair)
             [REPAIR_MARKER] = "the deletion has already started and cannot be cancelled; the delete marker was "
                               "restored. In Kafka, the deletion would go on until the next controller election, which "
                               "the topic would survive" OPTION "; " RESCUE_RISK,
-            [REPAIR_WITHDRAWAL] =
-                    "the deletion was cancelled. In Kafka, it would go on until the next controller election" OPTION,
+            [REPAIR_WITHDRAWAL] = "the deletion was cancelled. " BEGUN_IN_KAFKA
+                                  ", and would go on until the next controller election" OPTION,
             [REPAIR_DELETION] = "the partition is deleted, although its state was removed. In Kafka, the deletion "
                                 "would be stuck until the next controller election" OPTION,
             [REPAIR_STATE] = "the controller has applied this state at once. Kafka would apply it at the next "

@@ -26,5 +26,8 @@ enum repair {
     "a partition keeps its messages only if no emptied replica becomes its leader, so copy the stopped brokers' "      \
     "directories first"
 
+/* Kafka's deletion does not wait for a move to end. A hosted one does, in every mode. */
+#define BEGUN_IN_KAFKA "Kafka would already have deleted the replicas on the running brokers"
+
 /* Returns a static text that says what was repaired and what Kafka would do, and that names the option. */
 const char *repair_warning(enum repair repair);

@@ -184,6 +184,7 @@ ordinary_life() {
     run -0 rmdir "$M/admin/delete_topics/a"
     settle
     reason 'WARN /admin/delete_topics/a: the deletion stays queued until the next controller election'
+    reason 'Kafka would already have deleted the replicas on the running brokers'
     start_broker 3
     gone a
 }
@@ -371,6 +372,23 @@ ordinary_life() {
     topic a '{"0":[1,2,3]}'
     settle
     is "$(in_sync a 0) $(findings)" '1,3 log-dir-other-topic /brokers/topics/a'
+}
+
+@test "a partition whose predecessor was removed by hand is neither created nor moved before an election" {
+    start_kafkafs -o norepair
+    topic a '{"0":[3]}'
+    settle
+    rm -r "$M/brokers/topics/a"
+    settle
+    topic a '{"0":[1]}'
+    settle
+    run -0 put "$M/admin/reassign_partitions" '{"version":1,"partitions":[{"topic":"a","partition":0,"replicas":[2]}]}'
+    settle
+    reason 'a-0 was skipped'
+    [ ! -e "$M/admin/reassign_partitions" ]
+    [ ! -e "$(state_file a 0)" ]
+    elect
+    is "$(leader a 0) $(in_sync a 0)" '2 2'
 }
 
 @test "a topic that was removed by hand stays in the caches until the brokers restart" {
