@@ -96,6 +96,8 @@ def rescue(c, topic, assignment):
 def a_rescue_after_the_emptied_broker_has_stopped(c):
     stuck_deletion(c, 'late', '2,3')
     c.kill_broker(2)
+    # Broker 2 may have been the controller. If /controller is removed while the only broker takes over, Kafka elects none.
+    c.topic('taken-over', '1')
     c.sh('rm admin/delete_topics/late')
     run_with_election(c, cure(c, 'late', 'delete-unmarked').replace('# only if broker 2 has no directory late-0: ', ''))
     start(c, 2)
