@@ -1,5 +1,6 @@
 /* UpdateMetadata: ReplicaManager.maybeUpdateMetadataCache, and what followers and leaders learn from it. */
 #include "controller/broker/broker_core.h"
+#include "controller/kafka/repairs.h"
 #include <string.h>
 
 /* The partition has moved to other brokers, and the StopReplica that should have said so was lost with its
@@ -11,14 +12,19 @@ static void look_at_moved(struct broker *b, const struct partition_state *s)
 
     if (!of_now || strcmp(r->topic->id, s->topic->id) != 0 || broker_ids_contain(s->replicas, b->id))
         return;
-    /* A move raises the leader epoch, and takes this broker out of the ISR. Otherwise the assignment was edited. */
-    bool is_edited = s->leader != LEADER_DURING_DELETE &&
-                     (s->leader_epoch == r->leader_epoch || s->leader == b->id || broker_ids_contain(s->isr, b->id));
-    if (is_edited && b->env->norepair)
+    /* A finished move has raised the leader epoch, and has taken this broker out of the ISR. */
+    bool may_be_edited =
+            s->leader != LEADER_DURING_DELETE &&
+            (s->leader_epoch == r->leader_epoch || s->leader == b->id || broker_ids_contain(s->isr, b->id));
+    if (may_be_edited && b->env->norepair)
         return;
     r->assigned = false;
     if (r->role != REPLICA_LEADER && r->role != REPLICA_FOLLOWER)
         return;
+    if (s->leader == b->id) {
+        g_autofree char *path = g_strconcat("/brokers/topics/", r->topic->name, NULL);
+        b->env->error(b->env->ctx, 0, path, "broker %d %s", b->id, repair_warning(REPAIR_ROLE));
+    }
     b->env->event(b->env->ctx, "broker %d is no replica of %s-%d any more", b->id, r->topic->name, r->partition);
     replica_change_role(b, r, REPLICA_NONE);
 }

@@ -7,18 +7,17 @@
 #include "controller/core/state_machines.h"
 
 /* May this broker be in the set? It is assigned, alive, and the incarnation that the leader speaks of. */
-static bool is_eligible(
-        const struct controller *c, const struct partition *p, const struct alter_partition *a, uint32_t i)
+static bool is_eligible(struct controller *c, const struct partition *p, const struct alter_partition *a, uint32_t i)
 {
     int32_t id = a->new_isr->id[i];
     const struct broker *b = context_broker(&c->ctx, id);
     int64_t epoch = a->new_isr_epochs ? a->new_isr_epochs[i] : -1;
     /* Kafka does not check the assignment. A leader that has ignored an edit of it still proposes its old replicas. */
-    bool is_assigned = broker_ids_contain(p->replicas, id) || c->env.norepair;
+    bool is_assigned = broker_ids_contain(p->replicas, id) || !partition_is_repaired(c, REPAIR_PROPOSAL, p);
     return is_assigned && replica_is_online(&c->ctx, p, id) && (epoch == -1 || epoch == b->epoch);
 }
 
-static bool all_eligible(const struct controller *c, const struct partition *p, const struct alter_partition *a)
+static bool all_eligible(struct controller *c, const struct partition *p, const struct alter_partition *a)
 {
     for (uint32_t i = 0; i < a->new_isr->n; i++) {
         if (!is_eligible(c, p, a, i)) {
@@ -29,7 +28,7 @@ static bool all_eligible(const struct controller *c, const struct partition *p, 
 }
 
 /* Kafka's checks, in Kafka's order. `*ret_same`: the partition has the proposed set already. */
-static enum kafka_error check_proposal(const struct controller *c, const struct partition *p, int32_t broker,
+static enum kafka_error check_proposal(struct controller *c, const struct partition *p, int32_t broker,
         const struct alter_partition *a, bool *ret_same)
 {
     *ret_same = false;

@@ -16,8 +16,12 @@ const char *repair_warning(enum repair repair)
                              "controller election, and only if its leader_epoch is higher than the brokers'" OPTION,
             [REPAIR_LEADER_EPOCH] = "the controller has raised the leader epoch, because a broker has a different "
                                     "state or assignment. Kafka would not, and the partition would stay stuck" OPTION,
+            [REPAIR_ROLE] = "has stopped leading a partition whose assignment no longer has it. In Kafka, it would go "
+                            "on leading" OPTION,
             [REPAIR_ISR] = "the controller removes brokers that are not replicas from the ISR. Kafka's controller "
                            "would leave them there" OPTION,
+            [REPAIR_PROPOSAL] = "the controller has refused a new ISR, because it has a broker that is not a replica. "
+                                "Kafka would accept it" OPTION,
             [REPAIR_CONTROLLER_EPOCH] = "a controller is elected with a higher epoch than this state's. Kafka would "
                                         "keep its controller, which could not change the partition" OPTION,
             [REPAIR_TOPIC_ID] = "the topic's id was restored. Kafka's next controller would use another id, and the "

@@ -13,7 +13,9 @@ enum repair {
     REPAIR_DELETION,         /* A partition is deleted although its state was removed. */
     REPAIR_STATE,            /* A rewritten partition state takes effect at once. */
     REPAIR_LEADER_EPOCH,     /* The leader epoch is raised above that of a broker which refuses a state. */
+    REPAIR_ROLE,             /* A leader stops leading if a rewritten assignment lacks it. */
     REPAIR_ISR,              /* Brokers that are no replicas are removed from the ISR. */
+    REPAIR_PROPOSAL,         /* A leader's new ISR is refused if it has a broker that is no replica. */
     REPAIR_CONTROLLER_EPOCH, /* The controller epoch is raised above that of a partition state. */
     REPAIR_TOPIC_ID,         /* A rewritten topic znode gets its id back. */
     REPAIR_PARTITION,        /* A partition is created although its predecessor's znodes were removed by hand. */

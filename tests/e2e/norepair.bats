@@ -433,6 +433,10 @@ warns() {
     edit "$M/brokers/topics/b/.data" '.partitions["0"] += [3]'
     warns 'raised the leader epoch' elect
     is "$(in_sync a 0) $(in_sync b 0)" '1,2 1,2,3'
+    topic e '{"0":[1]}'
+    settle
+    edit "$M/brokers/topics/e/.data" '.partitions["0"] = [2]'
+    warns 'broker 1 has stopped leading' elect
     warns 'id was restored' edit "$M/brokers/topics/b/.data" 'del(.topic_id)'
     warns 'elected with a higher epoch' edit "$(state_file a 0)" '.controller_epoch = 9'
     rm -r "$M/brokers/topics/c"

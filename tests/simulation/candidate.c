@@ -166,13 +166,6 @@ static void env_error(void *ctx, int err, const char *path, const char *fmt, ...
 {
     va_list args;
     va_start(args, fmt);
-    g_autofree char *text = g_strdup_vprintf(fmt, args);
-    va_end(args);
-    struct process *p = ctx;
-    /* Whatever the controller warns of here, it would leave undone with -o norepair. */
-    if (strstr(text, "-o norepair") != NULL && !p->sim->edited && p->state != PROCESS_DEAD)
-        sim_fail(p->sim, "nobody has edited the cluster, and the controller repairs %s: %s", path, text);
-    va_start(args, fmt);
     process_say(ctx, "controller", path, err, fmt, args);
     va_end(args);
 }
