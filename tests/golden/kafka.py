@@ -17,7 +17,6 @@ from servers import ZooKeeperMode
 
 # These only make Kafka react sooner. A leader removes a silent follower after 1.5 times the lag time at the latest.
 FAST_SETTINGS = {
-    "controlled.shutdown.retry.backoff.ms": 100,
     "log.segment.delete.delay.ms": 100,
     "log.initial.task.delay.ms": 100,
     "replica.fetch.backoff.ms": 100,
@@ -114,8 +113,8 @@ class Kafka:
 
 
 @contextlib.contextmanager
-def running_kafka():
-    settings = "".join(f"{key}={value}\n" for key, value in (COMMON_SETTINGS | FAST_SETTINGS).items())
+def running_kafka(conf):
+    settings = "".join(f"{key}={value}\n" for key, value in (COMMON_SETTINGS | FAST_SETTINGS | conf).items())
     with tempfile.TemporaryDirectory(prefix="kafkafs-golden.") as scratch, ZooKeeperMode(scratch, jvm.KAFKA, settings) as servers:
         servers.start(BROKERS[0])
         servers.start(*BROKERS[1:])
