@@ -209,8 +209,10 @@ void survey_add_unseen(struct survey *s, const char *fmt, ...)
 {
     va_list args;
     va_start(args, fmt);
-    g_ptr_array_add(s->unseen, g_strdup_vprintf(fmt, args));
+    g_autofree char *text = g_strdup_vprintf(fmt, args);
     va_end(args);
+    if (!g_ptr_array_find_with_equal_func(s->unseen, text, g_str_equal, NULL))
+        g_ptr_array_add(s->unseen, g_steal_pointer(&text));
 }
 
 static void free_data(gpointer data)

@@ -57,7 +57,7 @@ static Request *epochs_request(const GArray *searches)
     return r;
 }
 
-/* Returns whether the search goes on. An error such as a missing permission leaves the replica unknown. */
+/* Returns whether the search goes on. An error such as an offline log dir leaves the replica unknown. */
 static bool take_result(struct search *s, int code)
 {
     struct surveyed_replica *r = s->replica;
@@ -97,7 +97,9 @@ static bool ask_once(
     for (guint i = 0; i < searches->len; i++) {
         struct search *s = &g_array_index(searches, struct search, i);
         const struct ListOffsetsResponse_ListOffsetsPartitionResponse *p = g_hash_table_lookup(codes, s->replica);
-        if (p && take_result(s, p->ErrorCode))
+        if (p && p->ErrorCode == KERR_TOPIC_AUTHORIZATION_FAILED)
+            survey_add_unseen(survey, "the leader epochs of the topics that this user may not describe");
+        else if (p && take_result(s, p->ErrorCode))
             g_array_index(searches, struct search, kept++) = *s;
     }
     g_array_set_size(searches, kept);

@@ -17,6 +17,7 @@ auto.leader.rebalance.enable=false
 controlled.shutdown.retry.backoff.ms=100
 replica.fetch.backoff.ms=20
 replica.fetch.wait.max.ms=100
+allow.everyone.if.no.acl.found=true
 '''
 KEPT = 'retention.ms=-1'
 
@@ -197,6 +198,17 @@ def a_deletion_without_a_state(c):
     equal(list(c.dir.glob('node-*/stateless-0')), [])
 
 
+def a_topic_that_the_user_may_not_describe(c):
+    def report():
+        return c.sh(f'"$KAFKAFS" --check --fail-on= {c.source}')
+    unchecked = 'the leader epochs of the topics that this user may not describe'
+    c.topic('hidden', '1,2')
+    equal(report().count(unchecked), 0)
+    c.given('deny ANONYMOUS DESCRIBE TOPIC hidden')
+    eventually(lambda: equal(report().count(unchecked), 1))
+    equal(set(findings(c, 'hidden')) & {'delete-unmarked', 'state-ignored', 'log-dir-other-topic'}, set())
+
+
 def restarts_and_elections_cause_no_finding(c):
     c.topic('busy', '/'.join(['1,2,3', '2,3,1', '3,1,2'] * 10))
     reports, done = [], threading.Event()
@@ -222,7 +234,7 @@ def restarts_and_elections_cause_no_finding(c):
 @suite('rescues', stage='extended')
 def rescues(run):
     c = run.cluster(Real, run.judge(), 'rescues')
-    c.servers = ZooKeeperMode(c.dir, '3.9.1', SETTINGS)
+    c.servers = ZooKeeperMode(c.dir, '3.9.1', SETTINGS + ZooKeeperMode.AUTHORIZER)
     c.servers.start(1, 2, 3)
     c.source, c.options = f'zk://{c.servers.zookeeper}', 'write,raw'
     c.attach()
@@ -241,7 +253,8 @@ def rescues(run):
             ('a leader that was replaced in the assignment', a_leader_that_was_replaced_in_the_assignment),
             ('a removed state', a_removed_state, 'removed', False),
             ('a removed state after an election', a_removed_state, 'recreated', True),
-            ('a deletion without a state', a_deletion_without_a_state)):
+            ('a deletion without a state', a_deletion_without_a_state),
+            ('a topic that the user may not describe is not checked', a_topic_that_the_user_may_not_describe)):
         if not run.test(f'rescues: {name}', test[0], c, *test[1:]) and len(c.brokers) < 3:
             c.servers.start(*{1, 2, 3} - set(c.brokers))
             c.connect(c.brokers)
