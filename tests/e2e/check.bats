@@ -137,6 +137,8 @@ try_repair() {
     [ -n "$commands" ] || return 0
     # Only a KRaft cluster has fenced brokers to unregister, so tests/live tries this repair.
     [ "$rule" != broker-fenced-unused ] || return 0
+    # This repair is an election, which a new mount has had already. norepair.bats tries it.
+    [ "$rule" != delete-state-missing ] || return 0
     [[ ! $repair =~ -o\ (raw|noguard) ]] || options+=,${BASH_REMATCH[1]}
     # Requests need a controller. Elsewhere it would repair the damage itself, or fail on it.
     case $rule in

@@ -312,8 +312,8 @@ ordinary_life() {
     settle
     is "$(replicas_on_disk a)" 2/a-1
     grep 'the state of a-1 was removed.*rm controller' "$M/.state/topics/a/deletion"
-    grep '^note delete-state-missing ' "$M/.state/check"
-    elect
+    (cd "$M" && cure delete-state-missing | sed 's/^#.* and then: //' | sh -e)
+    settle
     gone a
 }
 
