@@ -311,5 +311,10 @@ void check_report_add(struct check_report *r, const char *rule, const char *path
     f->words = g_strdup(words);
     f->cure = g_strdup(cure);
     g_ptr_array_add(r->findings, f);
+    check_report_sort(r);
+}
+
+void check_report_sort(struct check_report *r)
+{
     g_ptr_array_sort(r->findings, compare_findings);
 }

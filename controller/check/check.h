@@ -77,3 +77,5 @@ struct check_report *check_run(const struct check_source *source);
 void check_report_free(struct check_report *r);
 /* Adds one that was found elsewhere; the strings are copied. */
 void check_report_add(struct check_report *r, const char *rule, const char *path, const char *words, const char *cure);
+/* Restores the order of the findings after others were added. */
+void check_report_sort(struct check_report *r);

@@ -8,6 +8,7 @@
 #include "controller/kafka/requests.h"
 #include "fs/base/settle.h"
 
+struct bytes;         /* fs/tree/bytes.h */
 struct config_entity; /* controller/config/entity.h */
 
 /* What there is to be read of a broker that runs. */
@@ -114,9 +115,10 @@ struct source_port {
     const char *label;          /* what people call the cluster; may be NULL */
     char *(*status)(void *ctx); /* the line of `.state/source`, to be freed */
     struct source_health (*health)(void *ctx);
-    int (*probe_store)(void *ctx, char **ret_why); /* store_probe(); may be NULL */
-    bool incomplete;                               /* a part of it could not be read */
-    bool live;                                     /* it is a running cluster, not a file that may outlast one */
-    bool polled;                                   /* its tree is built from the brokers' responses */
+    int (*probe_store)(void *ctx, char **ret_why);                    /* store_probe(); may be NULL */
+    int (*copy_store)(void *ctx, struct bytes **ret, char **ret_why); /* store_copy() */
+    bool incomplete;                                                  /* a part of it could not be read */
+    bool live;   /* it is a running cluster, not a file that may outlast one */
+    bool polled; /* its tree is built from the brokers' responses */
     bool is_cluster_dir;
 };

@@ -14,6 +14,7 @@
 #include "controller/namespace/paths.h"
 #include "controller/program/cluster.h"
 #include "controller/program/daemon.h"
+#include "controller/program/mounted.h"
 #include "fs/base/clock.h"
 #include "fs/base/explain.h"
 #include "fs/base/input.h"
@@ -184,8 +185,8 @@ static int open_cluster(struct app *a, char **why)
         mallopt(M_MMAP_THRESHOLD, 4 << 20);
         mallopt(M_TRIM_THRESHOLD, 8 << 20);
     }
-    if (a->source.cluster_dir)
-        relocation_follow(a->source.cluster_dir);
+    if (source_is_cluster_dir(&a->source))
+        relocation_follow(a->source.name);
     return cluster_open(&config, &a->cluster, why);
 }
 
@@ -214,7 +215,10 @@ static int open_mount(struct app *a, char **why)
     };
     if (!a->mountpoint)
         return mount_open_local(&config, &a->mount, &a->socket, why);
-    return mount_open(&config, &a->mount, why);
+    int rc = mount_open(&config, &a->mount, why);
+    if (rc == 0 && source_is_cluster_dir(&a->source))
+        mounted_announce(a->source.name, a->mountpoint);
+    return rc;
 }
 
 static void warn_of_no_brokers(const struct app *a)

@@ -59,21 +59,53 @@ static bool print(struct cat *c, const GString *text)
     return false;
 }
 
-static void print_all(struct app *a)
+/* `read_path` works as browser_read() does. */
+static void print_each(
+        struct cat *c, char **operands, int (*read_path)(void *reader, const char *path, GString *out), void *reader)
 {
-    struct cat *c = a->ctx;
-    struct browser *browser = browser_new(a->socket);
-    for (guint i = 0; i < c->paths->len; i++) {
-        const char *typed = a->options->operands[i];
+    for (guint i = 0; operands[i]; i++) {
+        const char *typed = operands[i];
         g_autoptr(GString) text = g_string_new(NULL);
-        int err = *typed ? browser_read(browser, c->paths->pdata[i], text) : ENOENT;
+        int err = *typed ? read_path(reader, c->paths->pdata[i], text) : ENOENT;
         if (err != 0)
             fail(c, *typed ? typed : "''", err);
-        else if (!print(c, text))
+        if (err == EHOSTDOWN || (err == 0 && !print(c, text)))
             break;
     }
+}
+
+static int read_from_browser(void *browser, const char *path, GString *out)
+{
+    return browser_read(browser, path, out);
+}
+
+static void print_all(struct app *a)
+{
+    struct browser *browser = browser_new(a->socket);
+    print_each(a->ctx, a->options->operands, read_from_browser, browser);
     browser_free(browser);
     app_stop(a);
+}
+
+/* The reason of a failure is in the mount's own journal, so the user is sent there. */
+static int read_from_mount(void *mounted, const char *path, GString *out)
+{
+    const struct mounted *m = mounted;
+    g_autofree char *why = NULL;
+    int err = -mounted_file_read(m->mount, path, MOUNTED_PATIENCE_MS, out);
+    if (err == EHOSTDOWN)
+        mounted_explain(m, path, -err, &why);
+    else if (err != 0 && err != ENOENT && err != ENOTDIR && err != EACCES && err != ENOTCONN)
+        why = g_strdup_printf("%s/.state/errors may have the reason of this failure", m->mount->mountpoint);
+    if (why)
+        daemon_fail(why);
+    return err;
+}
+
+/* The store can be read beside a read-only mount or a dead one, and then this command's own options apply. */
+static bool needs_mount(const struct mounted *m)
+{
+    return m->mount && (m->is_named || (!m->mount->is_read_only && m->err != -ENOTCONN));
 }
 
 int cat_paths(const struct options *o)
@@ -93,12 +125,18 @@ int cat_paths(const struct options *o)
     struct cat cat = {.paths = paths};
     struct app a = {.options = o, .echo = echo, .ready = print_all, .ctx = &cat};
     signal(SIGPIPE, SIG_IGN); /* A broker may close its connection at any time. */
-    int rc = find_source(o, &a.source, &why);
+    g_auto(Mounted) mounted = {0};
+    int rc = find_source_or_mount(o, MOUNTED_PATIENCE_MS, &a.source, &mounted, &why);
     a.source.scope = &scope;
-    if (rc == 0)
+    if (needs_mount(&mounted)) {
+        rc = mounted_check_use(&mounted, o, &why);
+        if (rc == 0)
+            print_each(&cat, o->operands, read_from_mount, &mounted);
+    } else if (rc == 0) {
         rc = app_open(&a, &why);
-    if (rc == 0)
-        rc = app_serve(&a, &why);
+        if (rc == 0)
+            rc = app_serve(&a, &why);
+    }
     if (rc != 0)
         daemon_fail(why ? why : strerror(-rc));
     app_close(&a);

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include "controller/check/findings.h"
 #include "controller/check/report.h"
 #include "controller/health/ignore.h"
 #include "controller/namespace/paths.h"
@@ -23,6 +24,7 @@
 #include "controller/program/asked.h"
 #include "controller/program/log_dirs.h"
 #include "controller/program/find_source.h"
+#include "controller/state/for_commands.h"
 
 /* What is known of the source. */
 struct findings {
@@ -35,6 +37,7 @@ struct findings {
     GPtrArray *faults;  /* of the store: char*, where and what in turn */
     GPtrArray *unread;  /* char*: broker files and log dirs, each with the cause */
     char *accepted;     /* the text of --ignore; NULL: none */
+    bool is_mounted;    /* the tree is from the daemon of a cluster directory */
 };
 
 static void keep_fault(void *arg, const char *where, const char *what)
@@ -128,8 +131,9 @@ static int read_source(struct findings *f, const struct options *o, char **ret_w
 {
     struct source *s = &f->source;
     int rc = find_source(o, s, ret_why);
+    const struct source_reader reader = {mirror_load, f->tree, keep_fault, f->faults, .is_mounted = &f->is_mounted};
     if (rc == 0)
-        rc = source_read(s, &(struct source_reader){mirror_load, f->tree, keep_fault, f->faults, false}, ret_why);
+        rc = source_read(s, &reader, ret_why);
     if (rc == 0 || rc == -EUCLEAN) { /* nobody has the log dirs any more */
         char *why = NULL;
         f->dialect = dialect_of(f->tree);
@@ -198,6 +202,20 @@ static void add_store_faults(struct check_report *report, const GPtrArray *fault
                 "# without a backup, save what is readable with kafkafs --dump, and restore it with kafkafs --load\n");
 }
 
+/* Only the daemon knows what its brokers have in memory, such as their caches and the removals that have failed. */
+static int add_findings_of_mount(struct check_report *report, const char *directory, char **ret_why)
+{
+    g_auto(Mounted) m = mounted_by_directory(directory, MOUNTED_PATIENCE_MS);
+    g_autoptr(GString) encoded = g_string_new(NULL);
+    int rc = m.err;
+    if (rc == 0)
+        rc = m.directory ? mounted_file_read(m.mount, FINDINGS_FILE, MOUNTED_PATIENCE_MS, encoded) : -ENOTCONN;
+    if (rc == 0 && !findings_merge(report, encoded))
+        rc = -EPROTO;
+    return rc == 0 ? 0
+                   : explain(rc, ret_why, "%s: its daemon has not checked the brokers: %s", directory, strerror(-rc));
+}
+
 static int print_report(const struct check_report *report, const struct options *o)
 {
     g_autofree char *text = o->json ? report_json(report) : report_text(report, isatty(STDOUT_FILENO));
@@ -222,7 +240,9 @@ static int report_source(const struct findings *f, const struct options *o, bool
         check_report_free(report);
         report = check_run(&source);
     }
-    int rc = accept(report, o->ignore, f->accepted, ret_why);
+    int rc = f->is_mounted ? add_findings_of_mount(report, f->source.name, ret_why) : 0;
+    if (rc == 0)
+        rc = accept(report, o->ignore, f->accepted, ret_why);
     add_store_faults(report, f->faults); /* these cannot be accepted */
     if (rc == 0)
         rc = print_report(report, o);

@@ -57,7 +57,7 @@ static int read_original(const struct source *s, struct mirror *tree, char **ret
 {
     g_autofree char *fault = NULL, *why = NULL, *source = text_shell_word(s->name);
     show("reading");
-    int rc = source_read(s, &(struct source_reader){mirror_load, tree, keep_first, &fault, false}, &why);
+    int rc = source_read(s, &(struct source_reader){mirror_load, tree, keep_first, .fault_arg = &fault}, &why);
     show("");
     if (rc == 0 && !fault)
         return 0;

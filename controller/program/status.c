@@ -9,14 +9,14 @@
 #include "controller/program/app.h"
 #include "controller/program/daemon.h"
 #include "controller/program/find_source.h"
-#include "controller/program/status_of_mount.h"
 #include "controller/state/problems.h"
 #include "fs/base/clock.h"
 #include "fs/base/explain.h"
 #include "fs/base/time_limit.h"
 #include "fs/fuse/browser.h"
-#include "fs/fuse/mountpoint.h"
 #include "fs/net/shortage.h"
+
+#define STATUS_FILE "/.state/status"
 
 /* Requests fail at the limit, and the rest of the promised 25 seconds is for judging what has been read. */
 enum { TIME_LIMIT_MS = 22500, JUDGING_MS = 1500, NO_VERDICT = -1 };
@@ -56,13 +56,11 @@ static void read_screen(struct app *a)
 }
 
 /* The brokers of a cluster directory run in the process that has mounted it, so only that one can judge them. */
-static int read_from_mount(const struct options *o, const char *mountpoint, GString *screen, char **ret_why)
+static int read_from_mount(const struct options *o, const struct mounted *m, GString *screen, char **ret_why)
 {
-    if (o->ignore || o->max_lag_ms >= 0)
-        return explain(-EINVAL, ret_why,
-                "%s is mounted at %s, and that mount gives the verdict: pass --ignore and -o max_lag to it", o->source,
-                mountpoint);
-    int rc = read_status_of_mount(mountpoint, screen, ret_why);
+    int rc = mounted_check_use(m, o, ret_why);
+    if (rc == 0 && (rc = mounted_file_read(m->mount, STATUS_FILE, TIME_LIMIT_MS, screen)) < 0)
+        mounted_explain(m, STATUS_FILE, rc, ret_why);
     if (rc != -EHOSTDOWN)
         return rc;
     append_unreachable_screen(screen, o->name ? o->name : o->source, *ret_why, &(struct health_options){0});
@@ -127,6 +125,7 @@ int print_status(const struct options *o)
 {
     g_autoptr(GString) screen = g_string_new(NULL);
     g_autofree char *why = NULL;
+    g_auto(Mounted) mounted = {0};
     struct scope scope = {0};
     struct status status = {.screen = screen};
     struct app a = {.options = o, .echo = drop_line, .ready = read_screen, .ctx = &status};
@@ -134,11 +133,10 @@ int print_status(const struct options *o)
     state_add_tree_needs(&scope, STATUS_FILE);
     int rc = start_time_limit(&why);
     if (rc == 0)
-        rc = find_source(o, &a.source, &why);
+        rc = find_source_or_mount(o, TIME_LIMIT_MS, &a.source, &mounted, &why);
     a.source.scope = &scope;
-    g_autofree char *mountpoint = rc == 0 && source_is_cluster_dir(&a.source) ? mounted_at(a.source.name) : NULL;
-    if (mountpoint)
-        rc = read_from_mount(o, mountpoint, screen, &why);
+    if (mounted.mount)
+        rc = read_from_mount(o, &mounted, screen, &why);
     else if (rc == 0)
         rc = read_from_source(&a, &why);
     pthread_mutex_lock(&printing);

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 #include "controller/engine/cluster_files.h"
 #include "controller/source/adopted.h"
 #include "controller/source/chroot.h"
@@ -64,24 +65,27 @@ static char *store_dir(const struct source *s)
     return g_build_filename(s->name, "metadata", NULL);
 }
 
-/* Has the store become free since `rc`? Then it is worth another try. Else `*why` says where it is mounted. */
-static bool is_free_now(const struct source *s, int rc, char **why)
+/* Returns whether another try is worthwhile after `rc`, because the store has become free, or because its daemon has
+ * given a copy. `ret_copy` is NULL if a copy is of no use. Otherwise `*why` says where the store is mounted. */
+static bool may_try_again(const struct source *s, int rc, int *ret_copy, char **why)
 {
     if (rc != -EBUSY)
         return false;
     g_autofree char *metadata = store_dir(s);
     pid_t holder = store_holder(metadata);
-    g_autofree char *mounted = s->options.mounted_at(s->name);
-    bool ended = predecessor_ends(holder, mounted != NULL);
-    g_autofree char *mountpoint = ended ? NULL : s->options.mounted_at(s->name);
-    if (ended || mountpoint)
+    g_autofree char *mountpoint = s->options.find_mount(s->name, ret_copy);
+    bool has_ended = !(ret_copy && *ret_copy >= 0) && predecessor_ends(holder, mountpoint != NULL);
+    if (!has_ended && !mountpoint)
+        mountpoint = s->options.find_mount(s->name, ret_copy);
+    bool is_readable = has_ended || (ret_copy && *ret_copy >= 0);
+    if (is_readable || mountpoint)
         g_clear_pointer(why, g_free);
-    g_autofree char *word = mountpoint ? text_shell_word(mountpoint) : NULL;
-    if (mountpoint)
+    g_autofree char *word = mountpoint && !is_readable ? text_shell_word(mountpoint) : NULL;
+    if (word)
         *why = g_strdup_printf(
                 "%s is already mounted at %s, by process %d: run `umount %s` first, or use that mount: cd %s", s->name,
                 mountpoint, (int)holder, word, word);
-    return ended;
+    return is_readable;
 }
 
 static int open_store(
@@ -90,7 +94,7 @@ static int open_store(
     g_autofree char *metadata = store_dir(s);
     bool create = s->can.writable, read_only = !s->can.writable;
     int rc = store_open_lmdb(metadata, create, read_only, config, &s->store, ret_why);
-    if (is_free_now(s, rc, ret_why))
+    if (may_try_again(s, rc, NULL, ret_why))
         rc = store_open_lmdb(metadata, create, read_only, config, &s->store, ret_why);
     return rc;
 }
@@ -137,13 +141,19 @@ static char *status(const struct source *s)
 static int read_store(const struct source *s, const struct source_reader *reader, char **ret_why)
 {
     g_autofree char *metadata = store_dir(s);
-    int faults = store_check(metadata, reader->fault, reader->fault_arg, ret_why);
-    if (is_free_now(s, faults, ret_why))
-        faults = store_check(metadata, reader->fault, reader->fault_arg, ret_why);
-    if (faults < 0)
-        return faults;
-    int rc = store_salvage(metadata, reader->visit, reader->arg, ret_why);
-    if (rc != -EUCLEAN || faults == 0)
+    int copy = -1, faults = store_check(metadata, reader->fault, reader->fault_arg, ret_why);
+    if (may_try_again(s, faults, &copy, ret_why))
+        faults = copy < 0 ? store_check(metadata, reader->fault, reader->fault_arg, ret_why)
+                          : store_check_file(copy, metadata, reader->fault, reader->fault_arg, ret_why);
+    int rc = faults;
+    if (faults >= 0)
+        rc = copy < 0 ? store_salvage(metadata, reader->visit, reader->arg, ret_why)
+                      : store_salvage_file(copy, metadata, reader->visit, reader->arg, ret_why);
+    if (copy >= 0)
+        close(copy);
+    if (reader->is_mounted)
+        *reader->is_mounted = copy >= 0;
+    if (rc != -EUCLEAN || faults <= 0)
         return rc;
     g_clear_pointer(ret_why, g_free); /* the faults say it better */
     return 0;
@@ -152,9 +162,11 @@ static int read_store(const struct source *s, const struct source_reader *reader
 static int dump(const struct source *s, char **ret_why)
 {
     g_autofree char *metadata = store_dir(s);
-    int rc = store_dump(metadata, stdout, ret_why);
-    if (is_free_now(s, rc, ret_why))
-        rc = store_dump(metadata, stdout, ret_why);
+    int copy = -1, rc = store_dump(metadata, stdout, ret_why);
+    if (may_try_again(s, rc, &copy, ret_why))
+        rc = store_dump_file(copy, metadata, stdout, ret_why);
+    if (copy >= 0)
+        close(copy);
     if (rc == 0)
         adopted_say(metadata);
     return rc;

@@ -142,6 +142,12 @@ static int probe_store(void *source, char **ret_why)
     return store_probe(s->store, ret_why);
 }
 
+static int copy_store(void *source, struct bytes **ret, char **ret_why)
+{
+    const struct source *s = source;
+    return store_copy(s->store, ret, ret_why);
+}
+
 struct source_port source_port(struct source *s, const char *label)
 {
     return (struct source_port){.ctx = s,
@@ -149,6 +155,7 @@ struct source_port source_port(struct source *s, const char *label)
             .status = status,
             .health = health,
             .probe_store = probe_store,
+            .copy_store = copy_store,
             .incomplete = atomic_load(&s->incomplete),
             .live = s->can.live,
             .polled = s->can.polled,
@@ -184,7 +191,8 @@ static int read_tree(const struct source *s, const struct source_reader *reader,
         return s->kind->read(s, reader, ret_why);
     struct faults faults = {.reader = reader};
     struct chroot_filter *filter = chroot_filter_new(s->options.chroot, reader->visit, reader->arg);
-    const struct source_reader filtered = {chroot_filter_add, filter, note_fault, &faults, reader->is_repeated};
+    const struct source_reader filtered = {
+            chroot_filter_add, filter, note_fault, &faults, reader->is_repeated, reader->is_mounted};
     int rc = s->kind->read(s, &filtered, ret_why);
     g_autofree char *fault = faults.first, *text = NULL;
     enum chroot_result result = chroot_filter_finish(filter, &text);

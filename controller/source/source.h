@@ -30,8 +30,10 @@ struct source_options {
     const char *chroot;                /* a valid znode path */
     const char *zk_tls_file, *zk_auth_file, *command_config, *listener, *token_command, *cluster_id;
     const struct detour *detour;
-    int64_t refresh_ms;                    /* -1: not given */
-    char *(*mounted_at)(const char *name); /* the source's mount point, to be freed; NULL: not mounted */
+    int64_t refresh_ms; /* -1: not given */
+    /* Returns the mount point of a cluster directory, to be freed, or NULL. Unless `ret_copy` is NULL, it is set to a
+     * descriptor with the result of that daemon's store_copy(), if the daemon gives one. */
+    char *(*find_mount)(const char *directory, int *ret_copy);
 };
 
 struct source_capabilities {
@@ -96,6 +98,7 @@ struct source_reader {
     void (*fault)(void *arg, const char *where, const char *what); /* as in store_check() */
     void *fault_arg;
     bool is_repeated; /* the user has already been told what the source leaves out */
+    bool *is_mounted; /* is set if the daemon of a cluster directory has given the tree; may be NULL */
 };
 /* Visits all that can be read of the cluster. -EUCLEAN: something is missing, and no fault says so. -ENOENT: the tree
  * holds no cluster, or several. */

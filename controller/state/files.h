@@ -2,9 +2,10 @@
 /* The functions that table.c names. */
 #include "controller/state/file.h"
 
-file_function read_source, read_undo, read_check, read_metrics; /* mount_files.c */
-file_function read_held, read_confirm;                          /* held.c */
-file_function read_view, read_replica_states;                   /* controller_files.c */
+file_function read_source, read_undo, read_check, read_metrics;   /* mount_files.c */
+file_function read_own_directory, read_store_copy, read_findings; /* for_commands.c */
+file_function read_held, read_confirm;                            /* held.c */
+file_function read_view, read_replica_states;                     /* controller_files.c */
 file_function find_topic, list_topics, find_partition, list_partitions;
 /* The variant of a list is an enum partition_fault, or this. */
 enum { LIST_REASSIGNING = 0 };

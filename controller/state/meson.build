@@ -3,6 +3,7 @@ state_uses = [admin_dep, broker_dep, check_dep, client_dep, config_dep, disk_dep
 libstate = static_library('kafka_state', files(
     'acls_table.c', 'admin_files.c', 'advice.c', 'broker_configs.c', 'broker_logs.c', 'broker_metadata.c',
     'broker_quotas.c', 'brokers.c', 'cluster_status.c', 'controller_files.c', 'deleted_replicas.c', 'deletion.c', 'file.c',
+    'for_commands.c',
     'for_people.c', 'group_advice.c', 'group_status.c', 'group_tables.c', 'groups.c', 'health_brokers.c', 'health_groups.c', 'health_hosted.c', 'health_moves.c',
     'health_reading.c', 'health_throttles.c', 'health_topics.c', 'held.c',
     'hosted_survey.c', 'layout.c', 'listed.c', 'log_tables.c', 'mount_files.c', 'move_totals.c', 'partition_lists.c',

@@ -148,7 +148,8 @@ static void list_directory(struct state_file *f, const struct place *at, GArray 
     for (const struct state_row *row = state_rows; row < state_rows + n_state_rows; row++) {
         guint used;
         const char *rest = match(row->pattern, at, &used);
-        if (!rest || !*rest || !is_offered(f, row) || row->is_served_by_fs || (fenced && (row->needs & NEEDS_RUNNING)))
+        bool is_hidden = row->is_served_by_fs || row->is_unlisted || (fenced && (row->needs & NEEDS_RUNNING));
+        if (!rest || !*rest || !is_offered(f, row) || is_hidden)
             continue;
         size_t len = strcspn(rest, "/");
         if (row->listed_with && !rest[len] && f->query->facts.polled)
@@ -231,7 +232,7 @@ static bool answer_from_table(const struct state_file *f, const struct place *at
         state_answer_error(question, question->query == STATE_WRITE ? EACCES : ENOENT);
         return true;
     }
-    if (question->for_size && row && row->is_unsized && f->query->facts.remote_brokers) {
+    if (question->for_size && row && (row->is_unlisted || (row->is_unsized && f->query->facts.remote_brokers))) {
         state_answer_error(question, ENODATA);
         return true;
     }

@@ -51,6 +51,10 @@ const struct state_row state_rows[] = {
     {"bootstrap", "the addresses of the running brokers, for --bootstrap-server", .read = read_bootstrap,
         .needs = NEEDS_BROKERS, .scope = SCOPE_OFFSETS_TOPIC},
 
+    {".commands/directory", .read = read_own_directory, .is_unlisted = true},
+    {".commands/store", .read = read_store_copy, .is_unlisted = true, .needs = NEEDS_HOSTED},
+    {".commands/findings", .read = read_findings, .is_unlisted = true, .needs = NEEDS_HOSTED},
+
     {"admin/topics", "each topic's partitions, replication factor and config; write it to apply them",
         .read = read_topics_document, .tells_health = true, .has_operation = true,
         .scope = SCOPE_TOPICS | SCOPE_TOPIC_CONFIGS},

@@ -45,6 +45,8 @@ struct state_row {
     const char *below;
     /* On live brokers, its stat does not read it, so that `ls -l .state` waits for no broker. */
     bool is_unsized;
+    /* No listing shows it, and no stat reads it, so one user's stat cannot leave its content for another's read. */
+    bool is_unlisted;
     bool is_served_by_fs; /* fs/ lists it, and asks for its content only to show progress (fs/fuse/terminal/progress.h)
                            */
     bool has_operation;   /* its row in namespace/paths.c plans a write to it */

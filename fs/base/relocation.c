@@ -30,6 +30,14 @@ static char *find_place(void)
     return is_same ? g_steal_pointer(&place) : NULL;
 }
 
+char *relocation_identify(struct stat *ret)
+{
+    if (fstat(followed_fd, ret) < 0)
+        return NULL;
+    char *place = find_place();
+    return place ? place : g_strdup("");
+}
+
 /* Returns what follows the directory's place in `path`, or NULL if the path lies elsewhere. */
 static const char *find_rest(const char *path)
 {

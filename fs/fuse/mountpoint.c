@@ -24,82 +24,72 @@
 
 extern char **environ;
 
-/* One line of /proc/self/mountinfo (proc(5)): minor device number, mount point, type and source, unescaped. */
-struct mount_line {
-    char *minor, *mountpoint, *type, *source;
-};
-
-static void clear(struct mount_line *l)
+void mount_line_free(struct mount_line *l)
 {
+    if (!l)
+        return;
     g_free(l->minor);
     g_free(l->mountpoint);
-    g_free(l->type);
     g_free(l->source);
-    *l = (struct mount_line){0};
+    g_free(l);
 }
 
-static bool parse(const char *text, struct mount_line *l)
+/* Returns NULL for a line that is not valid. */
+static struct mount_line *parse(const char *text, bool *ret_is_ours)
 {
     const char *rest = strstr(text, " - ");
     if (!rest)
-        return false;
+        return NULL;
     g_auto(GStrv) fields = g_strsplit(text, " ", 6);
     g_auto(GStrv) tail = g_strsplit(rest + 3, " ", 3);
-    if (g_strv_length(fields) < 6 || g_strv_length(tail) < 2)
-        return false;
-    const char *colon = strchr(fields[2], ':');
+    if (g_strv_length(fields) < 6 || g_strv_length(tail) < 3)
+        return NULL;
+    const char *colon = strchr(fields[2], ':'), *user = strstr(tail[2], ",user_id=");
     if (!colon)
-        return false;
+        return NULL;
+    struct mount_line *l = g_new0(struct mount_line, 1);
     l->minor = g_strdup(colon + 1);
     l->mountpoint = g_strcompress(fields[4]);
-    l->type = g_strdup(tail[0]);
     l->source = g_strcompress(tail[1]);
-    return true;
+    l->is_read_only = g_str_has_prefix(tail[2], "ro,");
+    l->user = user ? (uid_t)strtoul(user + strlen(",user_id="), NULL, 10) : 0;
+    *ret_is_ours = strcmp(tail[0], TYPE) == 0;
+    return l;
 }
 
-static bool is_ours(const struct mount_line *l)
+GPtrArray *mounts_list(void)
 {
-    return l->type && strcmp(l->type, TYPE) == 0;
-}
-
-/* The last mount on `mountpoint`, which is the one that is seen; or, if that is NULL, the last of ours of `source`. To
- * be cleared; all NULL if there is none. */
-static struct mount_line find_mount(const char *mountpoint, const char *source)
-{
-    struct mount_line found = {0};
+    GPtrArray *mounts = g_ptr_array_new_with_free_func((GDestroyNotify)mount_line_free);
     g_autofree char *text = NULL;
     if (!g_file_get_contents("/proc/self/mountinfo", &text, NULL, NULL))
-        return found;
+        return mounts;
     g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
-    for (char **line = lines; *line; line++) {
-        struct mount_line l = {0};
-        if (!parse(*line, &l))
-            continue;
-        bool wanted = mountpoint ? strcmp(l.mountpoint, mountpoint) == 0 : is_ours(&l) && strcmp(l.source, source) == 0;
-        if (wanted) {
-            clear(&found);
-            found = l;
-        } else {
-            clear(&l);
-        }
+    g_autoptr(GHashTable) seen = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    for (guint i = g_strv_length(lines); i-- > 0;) {
+        bool is_ours = false;
+        struct mount_line *l = parse(lines[i], &is_ours);
+        bool is_on_top = l && g_hash_table_add(seen, g_strdup(l->mountpoint));
+        if (is_on_top && is_ours)
+            g_ptr_array_add(mounts, l);
+        else
+            mount_line_free(l);
     }
-    return found;
+    return mounts;
 }
 
-char *mounted_at(const char *source)
+struct mount_line *mounts_find(const char *mountpoint)
 {
-    struct mount_line l = find_mount(NULL, source);
-    char *mountpoint = g_steal_pointer(&l.mountpoint);
-    clear(&l);
-    return mountpoint;
+    g_autoptr(GPtrArray) mounts = mounts_list();
+    for (guint i = 0; i < mounts->len; i++)
+        if (strcmp(((struct mount_line *)mounts->pdata[i])->mountpoint, mountpoint) == 0)
+            return g_ptr_array_steal_index(mounts, i);
+    return NULL;
 }
 
 char *mounted_minor(const char *mountpoint)
 {
-    struct mount_line l = find_mount(mountpoint, NULL);
-    char *minor = is_ours(&l) ? g_steal_pointer(&l.minor) : NULL;
-    clear(&l);
-    return minor;
+    g_autoptr(MountLine) l = mounts_find(mountpoint);
+    return l ? g_steal_pointer(&l->minor) : NULL;
 }
 
 /* Asks the mount itself, in a child, for it may never answer. Its errno, 0, or ETIMEDOUT. */

@@ -1,6 +1,8 @@
 #pragma once
 /* Is the mount point fit to be mounted on? */
+#include <glib.h>
 #include <stdbool.h>
+#include <sys/types.h>
 
 #define WITHOUT_FUSE "--cat reads files without a mount"
 #define APPARMOR_PLACES "AppArmor lets fusermount3 mount only below your home directory, /mnt, /media or /tmp"
@@ -15,8 +17,20 @@ int mountpoint_prepare(const char *mountpoint, char **ret_why);
 int mountpoint_detach_dead(const char *mountpoint, char **ret_why);
 /* Detaches a FUSE mount whose daemon has closed its connection. It needs no mount table, and reports no failure. */
 void mountpoint_detach_if_disconnected(const char *mountpoint);
-/* Where this source (absolute) is mounted, as the mount table says, or NULL. To be freed. */
-char *mounted_at(const char *source);
+
+/* A line of /proc/self/mountinfo (proc(5)), unescaped. */
+struct mount_line {
+    char *minor, *mountpoint, *source;
+    uid_t user; /* who has mounted it */
+    bool is_read_only;
+};
+typedef struct mount_line MountLine;
+void mount_line_free(struct mount_line *l);
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(MountLine, mount_line_free)
+/* Returns the kafkafs mounts that no other mount on the same mount point hides, the newest first. */
+GPtrArray *mounts_list(void);
+/* Returns the one at `mountpoint`, or NULL. */
+struct mount_line *mounts_find(const char *mountpoint);
 /* The minor device number of the kafkafs mount on top of `mountpoint`, as text (FUSE's connection number), or NULL. To
  * be freed. */
 char *mounted_minor(const char *mountpoint);

@@ -83,6 +83,10 @@ void store_usage(struct store *s, struct store_usage *ret);
  * unknown. It can block for a few seconds. Not on the store thread. */
 int store_probe(struct store *s, char **ret_why);
 
+/* The embedded store only: returns 0 with the content of its file between two commits. It fails as store_probe() does,
+ * and delays the next commit while it reads. Not on the store thread. */
+int store_copy(struct store *s, struct bytes **ret, char **ret_why);
+
 /* Is it somewhere else, so that it can be out of reach? */
 bool store_is_remote(const struct store *s);
 /* False: it has been out of reach for longer than a session lasts, and what is known of the tree is that old. Any
@@ -118,7 +122,7 @@ struct store_ops {
     char *(*refresh)(struct store *s, const char *path);
     void (*close)(struct store *s);
     /* of the embedded store; NULL elsewhere */
-    int (*probe)(struct store *s, char **ret_why);
+    int (*probe)(struct store *s, struct bytes **ret_copy, char **ret_why); /* `ret_copy` may be NULL */
     int64_t (*session_open)(struct store *s);
     void (*session_close)(struct store *s, int64_t session, gen_t gen, void (*done)(void *arg), void *arg);
 };

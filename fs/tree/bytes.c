@@ -26,15 +26,24 @@ static size_t size_of(size_t len)
 static void *map_pages(size_t size)
 {
     void *pages = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_POPULATE, -1, 0);
-    if (pages == MAP_FAILED)
-        g_error("cannot allocate %zu bytes", size);
-    return pages;
+    return pages == MAP_FAILED ? NULL : pages;
 }
 
 struct bytes *bytes_reserve(size_t len)
 {
-    g_assert(len < UINT32_MAX);
+    struct bytes *b = bytes_try_reserve(len);
+    if (!b)
+        g_error("cannot allocate %zu bytes", len);
+    return b;
+}
+
+struct bytes *bytes_try_reserve(size_t len)
+{
+    if (len >= UINT32_MAX)
+        return NULL;
     struct bytes *b = len > MAX_IN_HEAP ? map_pages(size_of(len)) : g_malloc(size_of(len));
+    if (!b)
+        return NULL;
     atomic_init(&b->refs, 1);
     b->len = (uint32_t)len;
     b->data[len] = '\0';

@@ -17,9 +17,8 @@ tree() {
     echo retention.ms=60000 >>"$M/config/topics/t"
     settle
     [[ $(cat "$M/.state/check") == *"nothing found in 3 brokers, 1 topic, 2 partitions, "* ]]
-    # in use, and said so
-    run -2 --separate-stderr "$KAFKAFS" --check "$C"
-    is "$output${#stderr_lines[@]}" 1
+    run -0 "$KAFKAFS" --check "$C"
+    [[ $output == *"nothing found in 3 brokers, 1 topic, 2 partitions, "* ]]
     stop_kafkafs
     run -0 "$KAFKAFS" --check "$C"
     [[ $output == *"nothing found in "* ]]

@@ -147,7 +147,6 @@ used_cluster() {
 
 @test "all or nothing" {
     start_kafkafs
-    refused "$C is already mounted at $M, by process" "$KAFKAFS" --clone "$C" "$W/clone"
     stop_kafkafs
     refused "$ENOENT" "$KAFKAFS" --clone "$W/none" "$W/clone"
     echo "/a data=\\x" >"$W/bad"

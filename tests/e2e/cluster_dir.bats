@@ -255,7 +255,7 @@ EOF
     local place="$W/it's \$mounted"
     mkdir "$place"
     "$KAFKAFS" "$C" "$place" 3>&- 4>&-
-    { "$KAFKAFS" --run "$C" -- true || "$KAFKAFS" --dump "$C" || "$KAFKAFS" "$C" "$place" || true; } 2>"$W/said"
+    { "$KAFKAFS" --run "$C" -- true || "$KAFKAFS" "$C" "$M" || "$KAFKAFS" "$C" "$place" || true; } 2>"$W/said"
     fusermount3 -u "$place"
     is "$(sed 's/.*: cd /cd /; s/$/ \&\& pwd/' "$W/said" | sh)" "$(printf '%s\n' "$place"{,,})"
 }

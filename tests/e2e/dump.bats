@@ -13,8 +13,8 @@ setup() {
     settle
 }
 
-@test "a healthy store checks, a mounted one is refused" {
-    run ! "$KAFKAFS" --check "$C"
+@test "a healthy store checks, mounted or not" {
+    run -0 "$KAFKAFS" --check "$C"
     stop_kafkafs
     run -0 "$KAFKAFS" --check "$C"
     run ! "$KAFKAFS" --check "$W/none"

@@ -25,6 +25,8 @@ def rows():
     for row in re.split(r'\n    (?=\S)', text)[1:]:
         macro, name = re.match(r'(\w*)[({]"(.*?)"', row).groups()
         prefix = {'': '', 'PARTITION_LIST': 'partitions/', 'OF_BROKER': 'brokers/B/'}[macro]
+        if '.is_unlisted' in row:
+            continue
         below = re.search(r'\.below = "(.*?)"', row) or re.match(r'OF_BROKER\(".*?", "(.*?)"', row)
         yield prefix + name.rstrip('/'), below[1] if below else None
 

@@ -152,6 +152,20 @@ static void check_counts(struct check *c)
         report_where(c, META, "%u ephemeral nodes are stored; expected %u", c->ephemerals, c->meta.ephemerals);
 }
 
+int store_check_file(int fd, const char *dir, void (*fault)(void *arg, const char *where, const char *what), void *arg,
+        char **ret_why)
+{
+    struct check c = {.fault = fault, .arg = arg};
+    c.known = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, free_known);
+    int err = lmdb_walk(fd, check_record, &c);
+    if (err < 0)
+        *ret_why = g_strdup_printf("%s: %s", dir, g_strerror(-err));
+    else
+        check_counts(&c);
+    g_hash_table_unref(c.known);
+    return err < 0 ? err : c.faults;
+}
+
 int store_check(
         const char *dir, void (*fault)(void *arg, const char *where, const char *what), void *arg, char **ret_why)
 {
@@ -161,22 +175,16 @@ int store_check(
     if (err < 0)
         return err;
     int fd = lmdb_dir_open_file(&d, dir, &why);
-    struct check c = {.fault = fault, .arg = arg};
     if (fd == -EUCLEAN) { /* beyond reading: that is the fault */
-        report_where(&c, "the file", "%s", why);
+        fault(arg, "the file", why);
+        err = 1;
     } else if (fd < 0) {
         err = fd;
         *ret_why = g_steal_pointer(&why);
     } else {
-        c.known = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, free_known);
-        err = lmdb_walk(fd, check_record, &c);
-        if (err < 0)
-            *ret_why = g_strdup_printf("%s: %s", dir, g_strerror(-err));
-        else
-            check_counts(&c);
-        g_hash_table_unref(c.known);
+        err = store_check_file(fd, dir, fault, arg, ret_why);
         close(fd);
     }
     lmdb_dir_close(&d);
-    return err < 0 ? err : c.faults;
+    return err;
 }

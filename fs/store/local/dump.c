@@ -34,31 +34,31 @@ static int visit_record(void *arg, const struct record_view *view)
     return 0;
 }
 
-static int salvage_file(struct salvage *s, int fd, const char *dir, char **ret_why)
+int store_salvage_file(int fd, const char *dir, node_visitor *visit, void *arg, char **ret_why)
 {
-    s->paths = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, g_free);
-    int err = lmdb_walk(fd, visit_record, s);
+    struct salvage s = {.visit = visit, .arg = arg};
+    s.paths = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, g_free);
+    int err = lmdb_walk(fd, visit_record, &s);
     if (err < 0) {
         *ret_why = g_strdup_printf("%s: %s", dir, g_strerror(-err));
-    } else if (s->damaged > 0 || s->orphans > 0) {
+    } else if (s.damaged > 0 || s.orphans > 0) {
         err = -EUCLEAN;
         *ret_why = g_strdup_printf("%s: damaged: left out %zu damaged parts of the store, and %zu records below them",
-                dir, s->damaged, s->orphans);
+                dir, s.damaged, s.orphans);
     }
-    g_hash_table_unref(s->paths);
+    g_hash_table_unref(s.paths);
     return err;
 }
 
 int store_salvage(const char *dir, node_visitor *visit, void *arg, char **ret_why)
 {
-    struct salvage s = {.visit = visit, .arg = arg};
     struct lmdb_dir lock;
     int err = lmdb_dir_open(dir, false, true, &lock, ret_why);
     if (err < 0)
         return err;
     int fd = lmdb_dir_open_file(&lock, dir, ret_why);
     if (fd >= 0) {
-        err = salvage_file(&s, fd, dir, ret_why);
+        err = store_salvage_file(fd, dir, visit, arg, ret_why);
         close(fd);
     }
     lmdb_dir_close(&lock);
@@ -67,9 +67,15 @@ int store_salvage(const char *dir, node_visitor *visit, void *arg, char **ret_wh
 
 int store_dump(const char *dir, FILE *out, char **ret_why)
 {
+    return store_dump_file(-1, dir, out, ret_why);
+}
+
+int store_dump_file(int fd, const char *dir, FILE *out, char **ret_why)
+{
     struct tree_text *text = tree_text_new();
     g_autofree char *why = NULL;
-    int err = store_salvage(dir, tree_text_add, text, &why);
+    int err = fd < 0 ? store_salvage(dir, tree_text_add, text, &why)
+                     : store_salvage_file(fd, dir, tree_text_add, text, &why);
     if ((err == 0 || err == -EUCLEAN) && tree_text_print(text, out) < 0) {
         err = -EIO;
         g_free(why);

@@ -58,6 +58,17 @@ pid_t store_holder(const char *dir)
     return g_file_get_contents(path, &text, NULL, NULL) ? (pid_t)strtol(text, NULL, 10) : 0;
 }
 
+bool store_is_idle(const char *dir)
+{
+    g_autofree char *path = g_build_filename(dir, "lock", NULL);
+    int fd = open(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+    if (fd < 0)
+        return errno == ENOENT;
+    bool is_idle = flock(fd, LOCK_SH | LOCK_NB) == 0;
+    close(fd);
+    return is_idle;
+}
+
 static int refuse_busy(const char *dir, char **ret_why)
 {
     pid_t pid = store_holder(dir);

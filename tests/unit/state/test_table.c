@@ -72,7 +72,8 @@ static void the_readme_has_every_file(void **state)
     g_autofree char *text = state_ask_text(&(struct state_config){.admin = &admin},
             (struct state_question){.query = STATE_READ, .path = "/.state/README"});
     for (const struct state_row *row = state_rows; row < state_rows + n_state_rows; row++)
-        assert_true(row->list || g_str_has_prefix(row->pattern, "views/") || strstr(text, row->pattern));
+        assert_true(row->list || row->is_unlisted || g_str_has_prefix(row->pattern, "views/") ||
+                    strstr(text, row->pattern));
 }
 
 static void each_table_has_a_view_with_the_same_needs(void **state)

@@ -1,0 +1,144 @@
+#include "controller/program/mounted.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+#include "controller/state/for_commands.h"
+#include "fs/base/explain.h"
+#include "fs/store/local/local.h"
+
+/* A mount that has the name of an idle directory is asked only to tell whether it is dead. */
+enum { IDLE_PATIENCE_MS = 1000 };
+
+void mounted_clear(struct mounted *m)
+{
+    mount_line_free(m->mount);
+    g_free(m->directory);
+    *m = (struct mounted){0};
+}
+
+/* ---- the lock ---- */
+
+static struct flock byte_of(const char *minor, short type)
+{
+    return (struct flock){
+            .l_type = type, .l_whence = SEEK_SET, .l_start = g_ascii_strtoll(minor, NULL, 10), .l_len = 1};
+}
+
+void mounted_announce(const char *directory, const char *mountpoint)
+{
+    g_autofree char *minor = mounted_minor(mountpoint);
+    int fd = minor ? open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1;
+    if (fd < 0)
+        return;
+    struct flock lock = byte_of(minor, F_RDLCK);
+    if (fcntl(fd, F_OFD_SETLK, &lock) < 0)
+        close(fd);
+}
+
+static bool is_announced(const char *directory, const struct mount_line *mount)
+{
+    int fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (fd < 0)
+        return false;
+    struct flock lock = byte_of(mount->minor, F_WRLCK);
+    bool is_locked = fcntl(fd, F_OFD_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
+    close(fd);
+    return is_locked;
+}
+
+/* ---- finding a mount ---- */
+
+static bool has_identity(const char *directory, const char *identity)
+{
+    struct stat st;
+    g_autofree char *actual = stat(directory, &st) == 0 ? directory_identity(&st) : NULL;
+    return g_strcmp0(actual, identity) == 0;
+}
+
+/* Asks the daemon for its directory, and takes the mount over. `seen_at` is where this process looks for that
+ * directory, or NULL for the daemon's own path. */
+static struct mounted ask(struct mount_line *mount, const char *seen_at, int64_t patience_ms)
+{
+    g_autoptr(GString) identity = g_string_new(NULL);
+    struct mounted m = {.mount = mount, .err = mounted_file_read(mount, DIRECTORY_FILE, patience_ms, identity)};
+    char *path = m.err == 0 ? strchr(identity->str, '\n') : NULL;
+    if (!path)
+        return m;
+    *path++ = '\0';
+    if (has_identity(seen_at ? seen_at : path, identity->str))
+        m.directory = g_strdup(seen_at ? seen_at : path);
+    return m;
+}
+
+/* Any user can give a mount any name. A daemon runs as the owner of its store. */
+static bool may_serve(const struct mount_line *mount, const char *metadata)
+{
+    struct stat st;
+    return mount->user == 0 || stat(metadata, &st) < 0 || st.st_uid == mount->user;
+}
+
+struct mounted mounted_by_directory(const char *directory, int64_t patience_ms)
+{
+    g_autofree char *metadata = g_build_filename(directory, "metadata", NULL);
+    g_autoptr(GPtrArray) mounts = mounts_list();
+    struct mounted best = {0};
+    for (guint i = 0; i < mounts->len && !best.directory; i++) {
+        const struct mount_line *mount = mounts->pdata[i];
+        bool has_lock = is_announced(directory, mount), has_name = strcmp(mount->source, directory) == 0;
+        if ((!has_lock && !has_name) || !may_serve(mount, metadata))
+            continue;
+        bool is_idle = !has_lock && !mount->is_read_only && store_is_idle(metadata);
+        g_auto(Mounted) m =
+                ask(g_steal_pointer(&mounts->pdata[i]), directory, is_idle ? IDLE_PATIENCE_MS : patience_ms);
+        /* A daemon that names no directory is believed while the store is in use. An older one takes no lock. */
+        bool is_likely = m.err != 0 && !is_idle && (has_name || m.err != -ENOENT);
+        bool is_better = !best.mount || best.err == -ENOTCONN;
+        if (m.directory || (is_better && (is_likely || m.err == -ENOTCONN))) {
+            const struct mounted worse = best;
+            best = m;
+            m = worse;
+        }
+    }
+    return best;
+}
+
+struct mounted mounted_by_mountpoint(const char *path, int64_t patience_ms)
+{
+    /* A slash at the end would make realpath() ask the daemon. */
+    g_autofree char *name = g_strdup(path);
+    for (size_t len = strlen(name); len > 1 && name[len - 1] == '/'; len--)
+        name[len - 1] = '\0';
+    g_autofree char *mountpoint = mountpoint_resolve(name);
+    struct mount_line *mount = mountpoint ? mounts_find(mountpoint) : NULL;
+    struct mounted m = mount ? ask(mount, NULL, patience_ms) : (struct mounted){0};
+    m.is_named = mount != NULL;
+    return m;
+}
+
+/* ---- using it ---- */
+
+int mounted_explain(const struct mounted *m, const char *path, int err, char **ret_why)
+{
+    const char *mountpoint = m->mount->mountpoint;
+    if (err == -EHOSTDOWN)
+        return explain(err, ret_why, "its daemon, which has mounted %s, does not respond", mountpoint);
+    if (err == -ETIME)
+        return explain(err, ret_why, "%s%s was not read within the time limit", mountpoint, path);
+    return explain(err, ret_why, "%s%s: %s", mountpoint, path, strerror(-err));
+}
+
+int mounted_check_use(const struct mounted *m, const struct options *o, char **ret_why)
+{
+    const char *name = m->is_named ? m->mount->source : o->source;
+    if (o->ignore || o->max_lag_ms >= 0)
+        return explain(-EINVAL, ret_why,
+                "%s is mounted at %s, and that mount gives the verdict: pass --ignore and -o max_lag to it", name,
+                m->mount->mountpoint);
+    if (o->raw && o->command == COMMAND_CAT)
+        return explain(-EINVAL, ret_why, "%s is mounted at %s, and that mount shows the files: pass -o raw to it", name,
+                m->mount->mountpoint);
+    return m->err == -EHOSTDOWN ? mounted_explain(m, "", m->err, ret_why) : 0;
+}
