@@ -84,9 +84,16 @@ static void store_failed(void *ctx, const char *why)
 
 /* ---- opening ---- */
 
-static bool logs_to_stderr(const struct options *o)
+bool app_logs_to_stderr(const struct app *a)
 {
-    return o->foreground && o->log >= LOG_ERRORS;
+    return a->options->foreground && a->options->log >= LOG_ERRORS;
+}
+
+/* Returns whether stderr shows the lines that `.state/errors` gets while the cluster starts. */
+static bool prints_startup_errors(const struct app *a)
+{
+    bool is_silenced = a->stderr_is_terminal && a->options->quiet;
+    return app_logs_to_stderr(a) || (a->echo && !is_silenced);
 }
 
 char *app_label(const struct app *a)
@@ -117,7 +124,7 @@ static void open_notices(struct app *a)
     enum own_stderr own = STDERR_UNUSED;
     if (a->stderr_is_terminal)
         own = STDERR_OF_RUN;
-    else if (logs_to_stderr(a->options))
+    else if (app_logs_to_stderr(a))
         own = STDERR_HAS_LOG;
     if (!a->options->quiet)
         a->notices = notices_new(own);
@@ -160,7 +167,7 @@ static int open_cluster(struct app *a, char **why)
             .broker_files = o->broker_files,
             .brokers = o->brokers,
             .listen = o->listen,
-            .warn = logs_to_stderr(o) || (a->stderr_is_terminal && !o->quiet) ? NULL : daemon_warn,
+            .warn = prints_startup_errors(a) ? NULL : daemon_warn,
             .config_change_expiry_ms = o->config_change_expiry_ms,
             .source = source_port(&a->source, a->label),
             .executor = a->source.executor,
@@ -226,7 +233,7 @@ static void warn_of_no_brokers(const struct app *a)
     static const char text[] = "this cluster has no brokers, so it has no controller, and topics get no logs; to add "
                                "brokers, mount it with --brokers=N";
     journal_error(a->errors, 0, "/brokers/ids", "%s", text);
-    if (!a->echo && !logs_to_stderr(a->options)) /* Otherwise the journal has already printed it. */
+    if (!a->echo && !app_logs_to_stderr(a)) /* Otherwise the journal has already printed it. */
         daemon_warn(text);
 }
 

@@ -46,6 +46,9 @@ struct app {
  * freed. */
 char *app_label(const struct app *a);
 
+/* Returns whether the log, which gets each line of `.state/errors`, goes to stderr. That is the effect of -f. */
+bool app_logs_to_stderr(const struct app *a);
+
 int app_open(struct app *a, char **ret_why);
 /* Serves until the mount is gone, or until app_stop(), while the brokers start. */
 int app_serve(struct app *a, char **ret_why);

@@ -44,6 +44,8 @@ static bool echo(struct app *a, int err, const char *path, const char *line)
     const struct session *s = a->ctx;
     if (!s->is_ready && (err == EOPNOTSUPP || err == EACCES))
         return false;
+    if (!s->is_ready && app_logs_to_stderr(a)) /* The log prints this line. */
+        return false;
     if (!a->stderr_is_terminal) {
         daemon_fail(line);
         return true;

@@ -55,6 +55,18 @@ start_other() {
     is "$(grep -c 'broker 2 cannot listen' "$W/daemon.log")" 1
 }
 
+@test "--run prints each warning of the start once, also with -f or -o quiet" {
+    local option
+    start_kafkafs
+    mkdir "$W/second"
+    printf '%s\n' broker.id=1 log.dirs=logs "listeners=PLAINTEXT://$(address 2)" log.retention.hour=1 \
+        >"$W/second/server.properties"
+    for option in --wait -f -oquiet; do
+        run -0 "$KAFKAFS" "$option" --run "$W/second" -- true
+        is "$(grep -c 'cannot listen' <<<"$output") $(grep -c 'not a broker setting' <<<"$output")" '1 1' "$option"
+    done
+}
+
 @test "a broker that advertises another broker's address fails, as in Kafka" {
     echo advertised.listeners=PLAINTEXT://production.example:9092 | tee -a "$C"/server-[12].properties
     start_kafkafs
