@@ -69,6 +69,12 @@ int broker_file_find(const struct dialect *d, struct known_brokers *known, int32
     return r;
 }
 
+void broker_file_warn(const struct engine *e, const struct broker_config *config)
+{
+    for (guint i = 0; i < config->warnings->len; i++)
+        journal_error(e->config.errors, 0, config->file, "%s", (char *)config->warnings->pdata[i]);
+}
+
 /* ---- all that the mount was given ---- */
 
 /* The files that have been read, and the log dirs that they name. */
@@ -168,8 +174,7 @@ static int add_file(struct engine *e, struct taken *t, const char *file, bool re
     char *why = NULL;
     int rc = broker_config_load(&e->config.dialect, file, &config, &why);
     if (rc == 0) {
-        for (guint i = 0; i < config->warnings->len; i++)
-            journal_error(e->config.errors, 0, file, "%s", (char *)config->warnings->pdata[i]);
+        broker_file_warn(e, config);
         rc = e->config.known ? known_brokers_admit(e->config.known, config, ret_why) : 0;
         if (rc == 0)
             add_broker(e, t, config);

@@ -174,6 +174,7 @@ void hosted_start(struct engine *e, int32_t id, void (*answer)(void *arg, int er
             answer(arg, -r);
         return;
     }
+    broker_file_warn(e, config);
     if (!h)
         h = hosted_new(e, id, config->file);
     config->broker_id = id;

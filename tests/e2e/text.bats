@@ -182,6 +182,19 @@ $ext.ssl.keystore.location=/keys/a b,c=d.p12
 LINES
 }
 
+@test "a broker that is started later warns of the misspelt keys in its file" {
+    start_kafkafs
+    printf '%s\n' log.retention.hour=1 num.partition=2 >>"$C/server-2.properties"
+    broker_file 4 num.partition=2 >"$C/server-4.properties"
+    kill_broker 2
+    kill_broker 3
+    start_broker 2
+    start_broker 3
+    start_broker 4
+    is "$(sed -n 's,.*WARN .*/server-\(.\).properties: \(.*\) is not a broker setting.*,\1:\2,p' "$M/.state/errors" | xargs)" \
+        '2:log.retention.hour 2:num.partition 4:num.partition'
+}
+
 @test "settings and fields without effect get a warning" {
     printf '%s\n' log.retention.hour=1 retention.ms=5 my.plugin.size=1 >>"$C/server-1.properties"
     printf '%s\n' num.partitions=2 num.partitions=3 >>"$C/server-2.properties"
