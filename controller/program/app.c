@@ -177,6 +177,7 @@ static int open_cluster(struct app *a, char **why)
             .confirm = o->confirm,
             .adopt = o->adopt,
             .norepair = o->norepair,
+            .autocreate = o->autocreate,
             .client = a->client,
             .notify = o->notify,
             .waits = o->wait,

@@ -42,10 +42,12 @@ static void host_brokers(struct cluster *c, const struct cluster_config *config,
             .store = config->store,
             .mirror = config->mirror,
             .settle = config->settle,
+            .events = config->events,
             .errors = config->errors,
             .address = config->listen,
             .warn = config->warn,
             .refusal = refuse_clients(config),
+            .autocreate = config->autocreate,
     });
     c->engine = engine_new(&(struct engine_config){
             .store = config->store,

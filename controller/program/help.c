@@ -49,6 +49,7 @@ static const char other_options[] =
         "                             noguard         turn off the guards against accidents\n"
         "                             notify          notify hosted brokers of each config change\n"
         "                             norepair        leave broken what Kafka leaves broken after an edit by hand\n"
+        "                             autocreate      let hosted brokers create the topics that clients ask for\n"
         "                             raw             exact znode bytes, without validation\n"
         "                             adopt           host log dirs that hold messages\n"
         "                             uid=USER        file owner (default: the mounting user)\n"

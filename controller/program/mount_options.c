@@ -200,6 +200,7 @@ static const struct {
         {"write", offsetof(struct options, write)},
         {"adopt", offsetof(struct options, adopt)},
         {"norepair", offsetof(struct options, norepair)},
+        {"autocreate", offsetof(struct options, autocreate)},
         {"notify", offsetof(struct options, notify)},
         {"quiet", offsetof(struct options, quiet)},
         {"wait", offsetof(struct options, wait)},

@@ -66,6 +66,12 @@ const char *call_format(const struct call *call, const char *fmt, ...)
     return call_text(call, text);
 }
 
+const char *call_client(const struct call *call)
+{
+    const char *id = call->header.client_id;
+    return id ? call_format(call, "client \"%s\"", text_clip(id)) : "a client";
+}
+
 void call_add_ids(const struct call *call, void *array, const struct broker_ids *ids)
 {
     for (uint32_t i = 0; ids && i < ids->n; i++)

@@ -43,6 +43,9 @@ void call_drop(struct call *call);
 const char *call_text(const struct call *call, const char *text);
 const char *call_format(const struct call *call, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 
+/* Returns the client's name for a line of a journal: `client "ID"`, or `a client` if the request has no client id. */
+const char *call_client(const struct call *call);
+
 /* Appends them to a WIRE_ARRAY(int32_t) of the answer. `ids` may be NULL. */
 void call_add_ids(const struct call *call, void *array, const struct broker_ids *ids);
 

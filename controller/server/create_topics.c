@@ -65,29 +65,6 @@ static void part_done(struct call *call)
 
 /* ---- each topic ---- */
 
-/* Topic.unifyCollisionChars, as a key of the call. */
-static const char *collision_key(const struct call *call, const char *topic)
-{
-    return g_strdelimit((char *)call_format(call, "created %s", topic), ".", '_');
-}
-
-/* AdminZkClient.validateTopicCreate */
-static struct fault fault_of_existing(const struct call *call, const char *topic)
-{
-    struct mirror *mirror = call->server->config.mirror;
-    if (lookup_topic_is_marked(mirror, topic))
-        return (struct fault){
-                KERR_TOPIC_ALREADY_EXISTS, call_format(call, "Topic '%s' is marked for deletion.", topic)};
-    if (lookup_topic_is_taken(mirror, topic))
-        return (struct fault){KERR_TOPIC_ALREADY_EXISTS, call_format(call, "Topic '%s' already exists.", topic)};
-    g_autofree char *other = topic_index_colliding(call->server->admin.topics, topic);
-    if (other || call_counted(call, collision_key(call, topic)))
-        return (struct fault){
-                KERR_INVALID_TOPIC_EXCEPTION, call_format(call, "Topic '%s' collides with existing topics: %s", topic,
-                                                      other ? other : "an earlier one of this request")};
-    return (struct fault){0};
-}
-
 static struct fault fault_of_errno(const struct call *call, const char *topic, int err, const char *why)
 {
     if (err != EEXIST)
@@ -225,7 +202,7 @@ static void create(struct call *call, topic_result *t, struct topic_assignment *
     g_hash_table_foreach(configs, add_edit, c->config);
     operation_run(call, c, plan, q->validateOnly, created);
     if (!q->validateOnly && t->ErrorCode == KERR_NONE) /* the tree does not have it yet */
-        call_count(call, collision_key(call, t->Name));
+        reserve_topic_name(call, t->Name);
 }
 
 static void handle_topic(struct call *call, const struct broker_metadata *m, const asked_topic *asked, topic_result *t)

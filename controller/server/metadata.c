@@ -3,6 +3,7 @@
 #include "controller/kafka/znodes.h"
 #include "controller/server/addresses.h"
 #include "controller/server/apis.h"
+#include "controller/server/auto_creation.h"
 #include "controller/server/new_topic.h"
 
 /* Without an authorizer everybody may do everything: AclEntry.supportedOperations, a bit for each AclOperation. */
@@ -178,7 +179,7 @@ static void answer_metadata(struct call *call)
     for (guint i = 0; wants_all(call) && i < m->topics->len; i++)
         add_known_topic(call, m, reachable, &g_array_index(m->topics, struct topic_metadata, i));
     add_asked_topics(call, m, reachable);
-    call_answer(call);
+    auto_creation_answer(call);
 }
 
 void handle_metadata(struct call *call)

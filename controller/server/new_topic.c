@@ -1,5 +1,6 @@
 #include "controller/server/new_topic.h"
 #include <string.h>
+#include "controller/kafka/lookup.h"
 
 #define MAX_TOPIC_NAME 249
 
@@ -22,6 +23,33 @@ struct fault fault_of_name(const struct call *call, const char *topic)
                 "and '-'",
                 topic);
     return NO_FAULT;
+}
+
+/* Topic.unifyCollisionChars, as a key of the call. */
+static const char *collision_key(const struct call *call, const char *topic)
+{
+    return g_strdelimit((char *)call_format(call, "created %s", topic), ".", '_');
+}
+
+void reserve_topic_name(struct call *call, const char *topic)
+{
+    call_count(call, collision_key(call, topic));
+}
+
+struct fault fault_of_existing(const struct call *call, const char *topic)
+{
+    struct mirror *mirror = call->server->config.mirror;
+    if (lookup_topic_is_marked(mirror, topic))
+        return (struct fault){
+                KERR_TOPIC_ALREADY_EXISTS, call_format(call, "Topic '%s' is marked for deletion.", topic)};
+    if (lookup_topic_is_taken(mirror, topic))
+        return (struct fault){KERR_TOPIC_ALREADY_EXISTS, call_format(call, "Topic '%s' already exists.", topic)};
+    g_autofree char *other = topic_index_colliding(call->server->admin.topics, topic);
+    if (other || call_counted(call, collision_key(call, topic)))
+        return (struct fault){
+                KERR_INVALID_TOPIC_EXCEPTION, call_format(call, "Topic '%s' collides with existing topics: %s", topic,
+                                                      other ? other : "an earlier one of this request")};
+    return (struct fault){0};
 }
 
 struct fault fault_of_config(const struct call *call, const char *key, const char *value)

@@ -9,6 +9,10 @@ struct fault {
 };
 
 struct fault fault_of_name(const struct call *call, const char *topic);
+/* Checks that no topic has this name or one that collides with it (AdminZkClient.validateTopicCreate). */
+struct fault fault_of_existing(const struct call *call, const char *topic);
+/* Makes the later topics of this request collide with a topic whose transaction is not committed yet. */
+void reserve_topic_name(struct call *call, const char *topic);
 /* Of a pair of a topic's configuration; the operation validates the value. */
 struct fault fault_of_config(const struct call *call, const char *key, const char *value);
 /* Of the partitions from `first` on, which are new. */

@@ -26,10 +26,11 @@ struct server_config {
     struct store *store;
     struct mirror *mirror;
     struct settle *settle;
-    struct journal *errors;
+    struct journal *events, *errors;
     const char *address;            /* an IP address, or "none" to open no port; NULL: 127.0.0.1 */
     void (*warn)(const char *what); /* also told when a listener does not get its port; may be NULL */
     const char *refusal;            /* why clients may change nothing, static; NULL: they may */
+    bool autocreate;                /* -o autocreate: auto_creation.h */
 };
 
 struct server *server_new(const struct server_config *config);

@@ -1,7 +1,6 @@
 #include "controller/server/unsupported.h"
 #include <string.h>
 #include "controller/server/call.h"
-#include "fs/base/text.h"
 
 /* ApiKeys of Kafka 3.9, by number. */
 static const char *const api_names[N_API_KEYS] = {"Produce", "Fetch", "ListOffsets", "Metadata", "LeaderAndIsr",
@@ -42,7 +41,7 @@ static void log_request(const struct call *call, int err, const char *why)
     bool known = h->key >= 0 && h->key < N_API_KEYS;
     int32_t port;
     const char *host = connection_peer(call->connection, &port);
-    const char *client = h->client_id ? call_format(call, "client \"%s\"", text_clip(h->client_id)) : "a client";
+    const char *client = call_client(call);
     const char *request = known        ? call_format(call, "%s version %d", api_names[h->key], h->version)
                           : h->key < 0 ? "data without a request header"
                                        : call_format(call, "API key %d version %d", h->key, h->version);

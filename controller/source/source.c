@@ -40,6 +40,8 @@ int source_find(const struct source_options *o, struct source *ret, char **ret_w
         return explain(-EINVAL, ret_why, "-o %s applies only to kafka://", o->cluster_id ? "cluster_id" : "refresh");
     if (o->norepair && ret->kind != &directory_kind)
         return explain(-EINVAL, ret_why, "-o norepair applies only to a cluster directory");
+    if (o->autocreate && ret->kind != &directory_kind)
+        return explain(-EINVAL, ret_why, "-o autocreate applies only to a cluster directory");
     if (o->chroot && !may_have_chroots(ret))
         return explain(-EINVAL, ret_why,
                 "--chroot applies only to saved ZooKeeper data, dumps and cluster directories; for a running ensemble, "
