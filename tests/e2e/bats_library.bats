@@ -185,6 +185,32 @@ needs_overlay() {
     [[ $output == *"EINVAL /brokers/topics/first bad name"*"EINVAL /brokers/topics/second bad name"* ]]
 }
 
+@test "a failing test shows the problems of each cluster, and no heading for an empty file" {
+    # shellcheck disable=SC2016
+    run_test 1 'kafkafs_start
+        for topic in first second; do
+            kafkafs_start --wait default.replication.factor=3
+            mkdir -p "$KAFKAFS_MOUNT/brokers/topics/$topic/partitions/0"
+            rm "$KAFKAFS_MOUNT/brokers/ids/3"
+            mkdir "$KAFKAFS_MOUNT/admin/delete_topics/$topic"
+        done
+        false'
+    [[ $output == *'deletion-stuck first '*'deletion-stuck second '* ]]
+    is "$(sed -n 's,^# --- .*/\.state/,,p' <<<"$output" | xargs)" 'tables/problems tables/problems' headings
+}
+
+@test "kafkafs_stop names a file that it cannot read, and fails neither for a problem nor for that table" {
+    # shellcheck disable=SC2016
+    run_test 0 'kafkafs_start --wait
+        rm "$KAFKAFS_MOUNT"/brokers/ids/*
+        kafkafs_stop
+        kafkafs_start
+        timeout() { [[ $3 == */errors ]] || return 124; }
+        kafkafs_stop >"$BATS_TEST_TMPDIR/said"
+        grep -e "^--- .*/problems cannot be read" "$BATS_TEST_TMPDIR/said"
+        grep "has not responded" "$BATS_TEST_TMPDIR/said"'
+}
+
 @test "a broker that cannot start, a wrong argument and a daemon that dies fail the test" {
     run_test 1 'kafkafs_start log.dirs=/dev/null/logs'
     [[ $output == *"state:failed: "* ]]
@@ -193,6 +219,7 @@ needs_overlay() {
     # shellcheck disable=SC2016
     run_test 1 'kafkafs_start; kill -9 "$(cat "$KAFKAFS_CLUSTER/metadata/lock")"'
     [[ $output == *"kafkafs_stop"*"failed"* ]]
+    [[ $output == *"/errors cannot be read"*"/problems cannot be read"* ]]
 }
 
 @test "a broker whose state cannot be read fails the test" {

@@ -87,12 +87,25 @@ kafkafs_settle() {
 # kafkafs_errors [MOUNT]: prints `.state/errors`. bats shows the output of teardown only when the test has failed.
 kafkafs_errors() {
     local mount=${1:-${KAFKAFS_MOUNT:?call kafkafs_start first}}
-    echo "--- $mount/.state/errors"
-    timeout 10 cat "$mount/.state/errors"
+    _kafkafs_print_file "$mount/.state/errors"
 }
 
-# kafkafs_stop: for teardown. Prints the errors of every cluster that this shell has started, unmounts it, and waits for
-# its daemon. Fails if a daemon has died or hangs.
+# _kafkafs_print_file FILE: prints the file under a heading, or nothing if it is empty. Fails if it cannot be read.
+_kafkafs_print_file() {
+    local text status=0
+    text=$(timeout 10 cat "$1" 2>&1) || status=$?
+    if [ "$status" != 0 ]; then
+        echo "--- $1 cannot be read"
+        [ "$status" != 124 ] || echo 'kafkafs has not responded for 10 seconds'
+    elif [ -n "$text" ]; then
+        echo "--- $1"
+    fi
+    [ -z "$text" ] || printf '%s\n' "$text"
+    return "$status"
+}
+
+# kafkafs_stop: for teardown. Prints the errors and the problems of every cluster that this shell has started, unmounts
+# it, and waits for its daemon. Fails if a daemon has died or hangs.
 kafkafs_stop() {
     local dir status=0
     for dir in "${_KAFKAFS_STARTED[@]}"; do
@@ -107,6 +120,8 @@ _kafkafs_stop() {
     local lock=$1 mount=$2 status=0
     if findmnt --mountpoint "$mount" >/dev/null; then # the test may have unmounted it
         kafkafs_errors "$mount" || status=1
+        # The table only explains a failure, so it must not cause one. Older releases of kafkafs do not have it.
+        _kafkafs_print_file "$mount/.state/tables/problems" || true
         _kafkafs_unmount "$mount" || status=1
     fi
     # Unlike the unmount, the signal also ends a daemon whose mount is still in use.
