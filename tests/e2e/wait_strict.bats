@@ -114,6 +114,20 @@ only_real_requests_pass() {
     gone stuck
 }
 
+@test "a list is refused whole if only its second topic is being deleted" {
+    local zxid
+    start --wait=strict
+    topic stuck '{"0":[2]}'
+    echo paused >.state/brokers/2/deletion
+    delete_topic stuck
+    zxid=$(<.state/settled)
+    refused "$EBUSY" put $PLAN "$(moves stuck 0)"
+    reason 'topic stuck is being deleted'
+    refused "$EBUSY" put $ELECTION "$(list stuck 0)"
+    reason 'topic stuck is being deleted'
+    is "$(<.state/settled)" "$zxid" 'the last zxid'
+}
+
 @test "a mistyped value and -o raw are refused" {
     refused 'expected --wait or --wait=strict' "$KAFKAFS" --wait=strikt "$C" "$M"
     refused 'expected wait or wait=strict' "$KAFKAFS" -o wait= "$C" "$M"

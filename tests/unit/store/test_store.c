@@ -17,6 +17,7 @@ struct faulty {
     int (*fault)(struct faulty *f, const struct record_write *writes, size_t n); /* 0 or -errno */
     int get_error;
     int delay_us;
+    const char *why_lost;
 };
 
 static int faulty_get(struct backend *b, uint64_t parent_id, const char *name, struct node *ret)
@@ -38,6 +39,11 @@ static int faulty_commit(struct backend *b, const struct record_write *writes, s
     err = f->inner->ops->commit(f->inner, writes, n, meta);
     b->meta = f->inner->meta;
     return err;
+}
+
+static const char *faulty_why_lost(struct backend *b)
+{
+    return ((struct faulty *)b)->why_lost;
 }
 
 static void faulty_reset(struct backend *b)
@@ -68,6 +74,7 @@ static void faulty_close(struct backend *b)
 static const struct backend_ops faulty_ops = {.name = "faulty store",
         .get = faulty_get,
         .commit = faulty_commit,
+        .why_lost = faulty_why_lost,
         .reset = faulty_reset,
         .walk = faulty_walk,
         .usage = faulty_usage,
@@ -243,6 +250,33 @@ static void test_io_error_is_for_good(void **state)
     fixture_close(&f);
 }
 
+/* Another program removes the file while the commit runs. The commit itself succeeds. */
+static int lose_the_file(struct faulty *f, const struct record_write *writes, size_t n)
+{
+    f->why_lost = "the file was removed";
+    return 0;
+}
+
+static void test_commit_to_a_lost_file_is_not_acknowledged(void **state)
+{
+    struct fixture f;
+    struct faulty *b = open_faulty(&f);
+    assert_int_equal(fixture_create(&f, "/before", "x"), ZOK);
+    b->fault = lose_the_file;
+    struct txn *first = submit_create(&f, "/first", 1, NULL), *second = submit_create(&f, "/second", 1, NULL);
+    store_step(f.store);
+    assert_int_equal(b->commits, 2);
+    assert_int_equal(first->rc, ZSTOREIO);
+    assert_int_equal(second->rc, ZSTOREIO);
+    assert_int_equal(f.n_commits, 1);
+    assert_int_equal(f.n_failures, 1);
+    assert_non_null(strstr(f.failure, "the file was removed"));
+    assert_int_equal(fixture_create(&f, "/after", "x"), ZNOTREADONLY);
+    txn_free(first);
+    txn_free(second);
+    fixture_close(&f);
+}
+
 static void test_damaged_record_is_for_good(void **state)
 {
     struct fixture f;
@@ -350,6 +384,7 @@ int main(void)
             cmocka_unit_test(test_refusals_do_not_pile_up),
             cmocka_unit_test(test_lengths),
             cmocka_unit_test(test_io_error_is_for_good),
+            cmocka_unit_test(test_commit_to_a_lost_file_is_not_acknowledged),
             cmocka_unit_test(test_damaged_record_is_for_good),
             cmocka_unit_test(test_full_disk_is_not),
             cmocka_unit_test(test_large_one_fails_alone),
