@@ -22,16 +22,19 @@ sent() { grep -cx "$1" "$P/requests" || true; }
 logged() { grep -c "$1" "$M/.state/errors" || true; }
 # in_time ROUND: calls the function with the numbers 1, 2 and so on, until the mount has warned of no stale copy during a
 # call. The manual promises a fresh value only if the cluster responds within two seconds, and on a busy machine it may not.
-# The function must print its findings, which are then in FOUND.
+# The function must print its findings, which are then in FOUND. A test fails if too many of its rounds are late, because
+# a mount that warns instead of waiting would otherwise pass.
+LATE_ROUNDS=0 MAX_LATE_ROUNDS=2
 in_time() {
     local round warnings
-    for round in {1..10}; do
+    for ((round = 1; LATE_ROUNDS <= MAX_LATE_ROUNDS; round++)); do
         warnings=$(logged 'may be stale')
         FOUND=$("$1" "$round")
         [ "$(logged 'may be stale')" != "$warnings" ] || return 0
+        LATE_ROUNDS=$((LATE_ROUNDS + 1))
         settle
     done
-    fail "the cluster was late in every round: $(<"$M/.state/errors")"
+    fail "$LATE_ROUNDS rounds of this test got stale copies: $(<"$M/.state/errors")"
 }
 many_topics() {
     seq "$1" | jq -sc '{topics: map({key: "t\(.)", value: {partitions: 1, replication_factor: 1, config: {"flush.ms": "7"}}})
@@ -109,6 +112,15 @@ walk() {
     in_time late_once
     [[ $(head -n 1 "$W/rounds") == ,* ]]
     is "${FOUND%,*}" 'config/topics/t1 config/topics/t40 config/topics/t79'
+}
+
+@test "control: a test fails if two of every three rounds are stale" {
+    mounted refresh=0.5
+    : >"$W/warnings"
+    logged() { wc -l <"$W/warnings"; }
+    mostly_stale() { [ "$1" = 3 ] || echo stale >>"$W/warnings"; }
+    in_time mostly_stale
+    refused '3 rounds of this test got stale copies' in_time mostly_stale
 }
 
 @test "a recent copy, or one of a mount that does not poll, needs no request" {

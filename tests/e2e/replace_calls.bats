@@ -25,6 +25,8 @@ random_calls() {
     random_calls
     run -1 random_calls --control
     [[ $output == *'has None, want one of'* ]]
+    run -1 random_calls --control --limit 0
+    [[ $output == *'rounds were discarded as too slow' ]]
 }
 
 @test "the same holds for callers that cannot be identified" {

@@ -22,6 +22,8 @@ parser.add_argument('--seed', type=int, default=1)
 parser.add_argument('--rounds', type=int, default=60)
 parser.add_argument('--unidentified', action='store_true', help='the daemon runs in a PID namespace of its own')
 parser.add_argument('--control', action='store_true', help='a child makes each removal, which the checks must notice')
+# A busy machine can outlast the shortest time that the manual promises.
+parser.add_argument('--limit', type=float, default=1, help='seconds after which a wrong result only discards its round')
 args = parser.parse_args()
 numbers = itertools.count(1)
 seen = collections.Counter()
@@ -186,6 +188,7 @@ class Round:
 
 
 def play(seed):
+    """Returns the log of a round that had a wrong result but was too slow to be judged, and otherwise None."""
     rng, state = random.Random(seed), Round()
     processes = [Process() for _ in range(3)]
     process, began = processes[0], time.monotonic()
@@ -195,15 +198,23 @@ def play(seed):
                 process = rng.choice(processes)
             state.step(process, *choose(rng, process), rng.choice(['valid', 'invalid', 'held']))
     except AssertionError as error:
-        if time.monotonic() - began < 1:  # A busy machine can outlast the shortest time that the manual promises.
-            sys.exit('\n'.join([*state.log, f'seed {seed}: wrong result of the last call: {error}']))
+        log = '\n'.join([*state.log, f'seed {seed}: wrong result of the last call: {error}'])
+        if time.monotonic() - began < args.limit:
+            sys.exit(log)
+        return log
     finally:
         for process in processes:
             process.end()
+    return None
 
 
+discarded = []
 for number in range(args.rounds):
-    play(args.seed + number)
+    if slow_failure := play(args.seed + number):
+        discarded.append(slow_failure)
+    if len(discarded) > max(3, args.rounds // 20):
+        sys.exit('\n'.join([*discarded, f'{len(discarded)} of {number + 1} rounds were discarded as too slow']))
+print(f'{len(discarded)} of {args.rounds} rounds were discarded')
 wanted = {f'restoration after {kind}' for kind in ('invalid', 'held', 'symlink', 'link', 'mkfifo', 'close')}
 wanted |= {'plain removal', "failure beside another's removal"} | (set() if args.unidentified else {'cleanup'})
 print(dict(seen))
