@@ -100,13 +100,17 @@ void judge_group_stopped(struct judging *j)
 void judge_group_unassigned(struct judging *j)
 {
     WIRE_FOREACH (g, j->snapshot->groups) {
-        if (g->state && g->members.n == 0)
+        if (g->state && g->members.n == 0 && !group_awaits_consumer(g))
             continue;
         struct tally tally = tally_group(j, g, count_unowned);
         if (!tally.doubt)
             tally.doubt = g->why_unowned_unknown;
-        if (check_tally(j, g, &tally))
-            add_for_group(j, g, &tally, describe_old(j, &tally));
+        if (!check_tally(j, g, &tally))
+            continue;
+        const char *detail = describe_old(j, &tally);
+        if (tally.worst->committed < 0)
+            detail = arena_format(j->memory, "%s; it has no commit", detail);
+        add_for_group(j, g, &tally, detail);
     }
 }
 

@@ -85,7 +85,7 @@ const char *find_current_topic(const struct snapshot *s, const struct group *g)
     const char *topic = NULL;
     bool has_read = false, keeps_up = false;
     WIRE_FOREACH (p, g->offsets) {
-        if (!group_commit_is_judged(g, p))
+        if (!group_commit_is_judged(g, p) && !p->is_unowned)
             continue;
         if (g_strcmp0(topic, p->topic) != 0) {
             if (has_read && keeps_up)

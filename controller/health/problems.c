@@ -38,7 +38,7 @@ void set_age_limits(const struct snapshot *s, const IgnoreList *ignored)
 {
     WIRE_FOREACH (g, s->groups) {
         int64_t after_commit = find_age(s, ignored, g->members.n > 0 ? "group-behind" : "group-stopped", g);
-        int64_t unowned = g->members.n > 0 ? find_age(s, ignored, "group-unassigned", g) : 0;
+        int64_t unowned = find_age(s, ignored, "group-unassigned", g);
         WIRE_FOREACH (p, g->offsets) {
             p->at_limit = NULL;
             p->limit_ms = 0;

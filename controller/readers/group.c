@@ -88,33 +88,53 @@ struct group_partition *group_partitions_add(
 
 /* Decodes every version as version 0, because later versions only add fields at the end. */
 static const void *decode_embedded(
-        struct arena *memory, const struct wire_message *message, const void *data, size_t len)
+        struct arena *memory, const struct wire_message *message, struct wire_reader *in, int64_t *ret_version)
 {
-    struct wire_reader in = wire_reader_of(data, len);
-    int64_t version = wire_read_int(&in, 2);
-    return version < 0 || in.why ? NULL : wire_decode(message, 0, &in, memory);
+    *ret_version = wire_read_int(in, 2);
+    return *ret_version < 0 || in->why ? NULL : wire_decode(message, 0, in, memory);
 }
 
-bool group_parse_assignment(struct arena *memory, const void *data, size_t len, group_partitions *ret)
+static void add_partitions(struct arena *memory, const struct ConsumerProtocolAssignment *a, group_partitions *ret)
 {
-    const struct ConsumerProtocolAssignment *a =
-            decode_embedded(memory, &ConsumerProtocolAssignment_message, data, len);
-    if (!a)
-        return len == 0;
     WIRE_FOREACH (t, a->AssignedPartitions) {
         WIRE_FOREACH (p, t->Partitions) {
             group_partitions_add(memory, ret, t->Topic, *p);
         }
     }
+}
+
+bool group_parse_assignment(struct arena *memory, const void *data, size_t len, group_partitions *ret)
+{
+    struct wire_reader in = wire_reader_of(data, len);
+    int64_t version;
+    const struct ConsumerProtocolAssignment *a =
+            decode_embedded(memory, &ConsumerProtocolAssignment_message, &in, &version);
+    if (!a)
+        return len == 0;
+    add_partitions(memory, a, ret);
     return true;
 }
 
-void group_parse_subscription(struct arena *memory, const void *data, size_t len, struct group *g)
+/* Since version 1, the topics are followed by the assignor's own data, and then by the owned partitions in the form of
+ * an assignment. Some clients state that version without sending them, so the topics count in any case. */
+void group_parse_subscription(
+        struct arena *memory, const void *data, size_t len, struct group *g, struct group_member *m)
 {
+    struct wire_reader in = wire_reader_of(data, len);
+    int64_t version;
     const struct ConsumerProtocolSubscription *s =
-            decode_embedded(memory, &ConsumerProtocolSubscription_message, data, len);
+            decode_embedded(memory, &ConsumerProtocolSubscription_message, &in, &version);
     for (int32_t k = 0; s && k < s->Topics.n; k++)
         *wire_add(memory, g->subscribed) = s->Topics.items[k];
+    if (!s || version < 1)
+        return;
+    int64_t user_data_length = wire_read_int(&in, 4);
+    if (user_data_length > 0)
+        wire_read_bytes(&in, (size_t)user_data_length);
+    const struct ConsumerProtocolAssignment *owned =
+            in.why ? NULL : wire_decode(&ConsumerProtocolAssignment_message, 0, &in, memory);
+    if (owned)
+        add_partitions(memory, owned, &m->owned);
 }
 
 GHashTable *group_subscribed_topics(const struct group *g)
@@ -216,6 +236,14 @@ void group_append_members(const struct group *g, GString *out)
             append_number(out, m->assigned.items[k].partition, k + 1 < m->assigned.n ? "," : "\n");
         }
     }
+}
+
+bool group_has_commit(const struct group *g)
+{
+    WIRE_FOREACH (p, g->offsets)
+        if (p->committed >= 0)
+            return true;
+    return false;
 }
 
 bool group_partition_lag(const struct group_partition *p, int64_t *ret)

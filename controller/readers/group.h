@@ -30,6 +30,7 @@ typedef WIRE_ARRAY(struct group_partition) group_partitions;
 struct group_member {
     const char *id, *client, *host;
     group_partitions assigned;
+    group_partitions owned;              /* what it had when it last joined a classic group, if it tells that */
     WIRE_ARRAY(const char *) subscribed; /* only for a hosted group (stored_groups.h) */
     const char *znode;                   /* only for a hosted group: the member's name in `ids` and `owners` */
 };
@@ -77,7 +78,8 @@ struct group_partition *group_partitions_add(
 /* These two parse the messages that the classic consumer protocol embeds. The first returns false if the assignment is
  * malformed. An empty one is valid, and has no partitions. */
 bool group_parse_assignment(struct arena *memory, const void *data, size_t len, group_partitions *ret);
-void group_parse_subscription(struct arena *memory, const void *data, size_t len, struct group *g);
+void group_parse_subscription(
+        struct arena *memory, const void *data, size_t len, struct group *g, struct group_member *m);
 
 /* Returns the set of topics (char*) that the group's members subscribe to or are assigned. */
 GHashTable *group_subscribed_topics(const struct group *g);
@@ -94,6 +96,8 @@ struct group_member *group_find_member(const group_members *members, const char 
 /* Returns whether a share group has processed all messages of the partition. Its start offset can be behind the end
  * even then. */
 bool group_partition_is_processed(const struct group_partition *p);
+/* Returns whether the group has committed an offset in any partition. */
+bool group_has_commit(const struct group *g);
 /* Returns false if the lag is unknown. The lag is negative if the committed offset is beyond the end. */
 bool group_partition_lag(const struct group_partition *p, int64_t *ret);
 

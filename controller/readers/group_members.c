@@ -52,7 +52,8 @@ static void read_classic(struct query *q, const group_list *groups, const Reques
             if (group->other_protocol) /* Connect's workers, for example, have tasks instead */
                 continue;
             group->assignments_hidden = strcmp(d->GroupState, "Stable") != 0;
-            group_parse_subscription(q->memory, m->MemberMetadata.items, (size_t)m->MemberMetadata.n, group);
+            struct group_member *added = &group->members.items[group->members.n - 1];
+            group_parse_subscription(q->memory, m->MemberMetadata.items, (size_t)m->MemberMetadata.n, group, added);
             if (!group_parse_assignment(
                         q->memory, m->MemberAssignment.items, (size_t)m->MemberAssignment.n, assigned)) {
                 query_fail(q, EPROTO, "member %s of group %s has a malformed assignment", m->MemberId, group->name);

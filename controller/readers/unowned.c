@@ -1,13 +1,19 @@
 #include "controller/readers/unowned.h"
 
+#include <string.h>
 #include "controller/readers/groups.h"
 #include "controller/readers/unread.h"
 #include "fs/base/text.h"
 
-/* Adds the topics that a stable group should read. The `subscribed` topics of a streams group include those that it
- * only writes. */
+/* Adds the topics that a group should read. The `subscribed` topics of a streams group include those that it only
+ * writes. */
 static void add_topics_of(const struct group *g, GHashTable *topics)
 {
+    if (group_awaits_consumer(g)) {
+        WIRE_FOREACH (p, g->offsets)
+            if (group_commit_is_judged(g, p))
+                g_hash_table_add(topics, (char *)p->topic);
+    }
     if (g->members.n == 0 || group_is_rebalancing(g))
         return;
     WIRE_FOREACH (p, g->offsets)
@@ -30,16 +36,36 @@ static struct failure describe_topics(struct query *q, const group_list *groups,
     return query_take_failure(q);
 }
 
+/* A cooperative assignor moves a partition in two rebalances. Between them the group is stable, and the partition is in
+ * no assignment until its owner has finished its batch and joined again. Its subscription lists it as owned so long. */
+static void keep_with_last_owner(struct query *q, const struct group *g, struct group_partition *p)
+{
+    WIRE_FOREACH (m, g->members) {
+        WIRE_FOREACH (owned, m->owned) {
+            if (owned->partition != p->partition || strcmp(owned->topic, p->topic) != 0)
+                continue;
+            group_partitions_add(q->memory, &m->assigned, p->topic, p->partition);
+            p->is_assigned = true;
+            return;
+        }
+    }
+}
+
 /* Marks the topic's unowned partitions that have a commit, and adds the others to `uncommitted`. */
 static void find_in_topic(struct query *q, struct group *g, const struct topic_info *t, group_partitions *uncommitted)
 {
     WIRE_FOREACH (partition, t->partitions) {
         struct group_partition *p = group_find_offset(g, t->name, partition->id);
+        bool has_commit = p && p->committed >= 0;
         /* A share group is stable even before a new partition is assigned, and then usually begins at its end. */
-        if (g->type == GROUP_SHARE && (!p || p->committed < 0))
+        if (g->type == GROUP_SHARE && !has_commit)
+            continue;
+        if (g->members.n == 0 && has_commit) /* The rule `group-stopped` judges it. */
             continue;
         if (!p)
             p = group_partitions_add(q->memory, uncommitted, t->name, partition->id);
+        if (!p->is_assigned)
+            keep_with_last_owner(q, g, p);
         p->is_unowned = !p->is_assigned;
     }
 }

@@ -19,6 +19,14 @@ bool group_is_rebalancing(const struct group *g)
     return g->members.n > 0 && (g->assignments_hidden || strcmp(g->state, "Stable") != 0);
 }
 
+/* A classic group can be rebalancing before its first member has joined. A share group usually begins at the end. */
+bool group_awaits_consumer(const struct group *g)
+{
+    if (!g->state || g->members.n > 0 || g_str_has_suffix(g->state, "Rebalance"))
+        return false;
+    return g->type != GROUP_SHARE && !is_generated_by_console(g);
+}
+
 /* A stable group keeps its commits in the topics that it no longer reads. */
 bool group_commit_is_judged(const struct group *g, const struct group_partition *p)
 {

@@ -7,6 +7,9 @@
 #define NO_TIMESTAMPS INT64_MAX
 
 bool group_is_rebalancing(const struct group *g);
+/* Returns whether the group has no members, and is expected to read all partitions of the topics that it has commits
+ * in. */
+bool group_awaits_consumer(const struct group *g);
 /* Returns whether the group has a commit in the partition, and is expected to go on from there. */
 bool group_commit_is_judged(const struct group *g, const struct group_partition *p);
 

@@ -21,18 +21,23 @@ static int64_t round_up(int64_t offsets)
     return offsets;
 }
 
-/* Markers stay until the next message, so they outlast any age. Trying ages in Tiered Storage would read from there. */
+/* A running consumer also stays behind a large aborted transaction, but only until the next message arrives. */
+static bool looks_like_markers(const struct group *g, const struct problem *p)
+{
+    bool gets_messages = false;
+    WIRE_FOREACH (partition, g->offsets)
+        gets_messages |= group_partition_lags(partition) && partition->log->found_ms >= 0;
+    bool waits_for_message = strcmp(p->rule->name, "group-behind") == 0 && !gets_messages;
+    return p->is_upper_bound && (p->offsets <= FEW_OFFSETS || waits_for_message);
+}
+
+/* Trying ages in Tiered Storage would read from there. */
 static bool suits_an_age(const struct group *g, const struct problem *p)
 {
-    bool is_tiered = false, gets_messages = false;
-    WIRE_FOREACH (partition, g->offsets) {
-        if (!group_partition_lags(partition))
-            continue;
-        is_tiered |= partition->settings->is_tiered;
-        gets_messages |= partition->log->found_ms >= 0;
-    }
-    bool may_have_read_all = p->offsets <= FEW_OFFSETS || (g->members.n > 0 && !gets_messages);
-    return p->rule->has_ages && !is_tiered && !(p->is_upper_bound && may_have_read_all);
+    WIRE_FOREACH (partition, g->offsets)
+        if (group_partition_lags(partition) && partition->settings->is_tiered)
+            return false;
+    return p->rule->has_ages;
 }
 
 static bool ignores_a_problem(struct query *q, const struct snapshot *s, const char *line)
@@ -42,12 +47,15 @@ static bool ignores_a_problem(struct query *q, const struct snapshot *s, const c
 }
 
 /* Only a fetch would tell the age of the first unread message. So this tries ages for jobs that run each hour, day,
- * week or month. */
+ * week or month. Markers outlast any age, and once retention has deleted them, they count for `group-overrun`. So their
+ * line has a number, and covers all rules about groups. */
 static const char *find_ignore_line(struct query *q, const struct snapshot *s, const struct problem *p)
 {
     static const char *const ages[] = {"2h", "26h", "8d", "32d"};
-    g_autofree char *start = ignore_line(p->rule->name, problem_subject(q->memory, p));
-    for (size_t i = 0; i < G_N_ELEMENTS(ages) && suits_an_age(s->groups.items, p); i++) {
+    bool is_for_markers = looks_like_markers(s->groups.items, p);
+    bool tries_ages = !is_for_markers && suits_an_age(s->groups.items, p);
+    g_autofree char *start = ignore_line(is_for_markers ? "group-*" : p->rule->name, problem_subject(q->memory, p));
+    for (size_t i = 0; tries_ages && i < G_N_ELEMENTS(ages); i++) {
         const char *line = query_format(q, "%s %s", start, ages[i]);
         if (ignores_a_problem(q, s, line))
             return line;
@@ -58,18 +66,23 @@ static const char *find_ignore_line(struct query *q, const struct snapshot *s, c
 static void append_ignore_lines(struct state_file *f, const struct health *h)
 {
     g_autoptr(GString) lines = g_string_new(NULL);
-    WIRE_FOREACH (p, h->problems)
-        if (p->level == PROBLEM_WARNING && p->rule->subject == SUBJECT_GROUP)
-            g_string_append_printf(lines, "%s\n", find_ignore_line(f->query, &h->snapshot, p));
+    g_autoptr(GHashTable) proposed = g_hash_table_new(g_str_hash, g_str_equal);
+    WIRE_FOREACH (p, h->problems) {
+        if (p->level != PROBLEM_WARNING || p->rule->subject != SUBJECT_GROUP)
+            continue;
+        const char *line = find_ignore_line(f->query, &h->snapshot, p);
+        if (g_hash_table_add(proposed, (char *)line))
+            g_string_append_printf(lines, "%s\n", line);
+    }
     if (lines->len > 0)
         g_string_append_printf(f->text, "If that is expected, add this to the file of --ignore:\n%s", lines->str);
 }
 
 /* ---- lines that drop offsets ---- */
 
-static bool has_old_commit(const struct group *g, const struct group_partition *p)
+static bool is_left_behind(const struct group *g, const struct group_partition *p)
 {
-    if (!group_commit_is_judged(g, p))
+    if (!group_commit_is_judged(g, p) && !p->is_unowned)
         return group_partition_lags(p);
     return count_older(p, p->log) > 0 || count_before_start(p) > 0;
 }
@@ -97,7 +110,7 @@ static void append_drop_lines(struct state_file *f, const struct snapshot *s)
     g_autoptr(GHashTable) skipped = group_subscribed_topics(g);
     g_autoptr(GString) lines = g_string_new(NULL);
     WIRE_FOREACH (p, g->offsets)
-        if (has_old_commit(g, p) && !topic_name_why_bad(p->topic) && g_hash_table_add(skipped, (char *)p->topic))
+        if (is_left_behind(g, p) && !topic_name_why_bad(p->topic) && g_hash_table_add(skipped, (char *)p->topic))
             g_string_append_printf(lines, "echo '%s * none' >> %s\n", p->topic, path_of_offsets(f->query, g));
     if (lines->len > 0)
         g_string_append_printf(

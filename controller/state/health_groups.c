@@ -49,9 +49,9 @@ static void add_groups(
     s->bootstrap_option = query_format(q, "%s", bootstrap);
     s->groups = groups;
     s->groups_failure = failure;
-    confirm_commits_beyond_end(q, &groups);
-    take_failure(q, s);
     add_unowned_partitions(q, &groups, known);
+    take_failure(q, s);
+    confirm_commits_beyond_end(q, &groups);
     take_failure(q, s);
     bool has_suspect = read_message_ages(q, &groups, s->now_ms - s->max_lag_ms);
     take_failure(q, s);

@@ -22,6 +22,13 @@ static inline int setup(void **state)
     return 0;
 }
 
+/* Commits in one partition of t, and at the end of the other one, so that only the first can give a row. */
+static inline void commit_in_one(const char *group, int32_t partition, int64_t offset)
+{
+    fake_commit(group, "t", partition, offset);
+    fake_commit(group, "t", 1 - partition, 100);
+}
+
 /* Returns the rows without their texts, separated by commas. Each row must have a text. */
 static inline const char *rows_of(const char *table)
 {

@@ -42,6 +42,52 @@ static void test_only_the_topics_of_the_members_need_owners(void **state)
     assert_contains(fs_read(GROUP_STATUS), "UNKNOWN    group-unassigned");
 }
 
+static void test_a_partition_without_a_commit_counts_after_the_members_have_left(void **state)
+{
+    fake_add_topic("unrelated", 1, "1", 100);
+    fake_commit("g", "t", 0, 100);
+    fake_commit("console-consumer-1", "t", 0, 100);
+    fake_partition("t", 1)->start = 30;
+    assert_problems(
+            "warning group-unassigned g", "t-1 has 70 unread messages dated over 5 minutes ago; it has no commit");
+    assert_string_equal(fs_read("/.state/groups/g/offsets"), "t 0 100 100 0\n");
+    assert_string_equal(fs_read("/.state/groups/g/lag"), "0\n");
+    assert_null(strstr(fs_read(GROUP_STATUS), "drop its offsets"));
+    fake_commit("g", "t", 0, 90);
+    assert_problems("warning group-unassigned g, warning group-stopped g", "t-0 has 10 unread");
+    fake_commit("g", "t", 0, 100);
+    fake_partition("t", 1)->recent = 70;
+    assert_healthy();
+    assert_null(strstr(fs_read(GROUP_STATUS), "drop its offsets"));
+    fake_partition("t", 1)->leader = -1;
+    assert_contains(fs_read(PROBLEMS), "unknown group-unassigned g t-1: it has no leader");
+}
+
+static void test_only_an_idle_consumer_group_awaits_a_consumer(void **state)
+{
+    assert_true(group_awaits_consumer(&(struct group){.id = "g", .state = "Empty", .type = GROUP_CONSUMER}));
+    assert_false(group_awaits_consumer(&(struct group){.id = "g", .state = "Empty", .type = GROUP_SHARE}));
+    assert_false(group_awaits_consumer(&(struct group){.id = "g", .state = "PreparingRebalance"}));
+}
+
+static void test_a_partition_that_is_handed_over_counts_for_its_last_owner(void **state)
+{
+    fake_add_topic("wide", 3, "1", 100);
+    fake_commit("g", "wide", 0, 100);
+    fake_commit("g", "wide", 1, 10);
+    join("wide", "0");
+    fake_group("g")->owned = "012";
+    assert_problems("warning group-behind g", "wide-1 has 90 unread messages dated over 5 minutes ago; its owner is");
+    assert_null(strstr(fs_read(GROUP_STATUS), "without an owner"));
+    assert_null(strstr(fs_read("/.state/groups/g/members"), "wide-1"));
+    fake_commit("g", "wide", 1, 101);
+    assert_problems("warning group-ahead g", "wide-1 ends at 100");
+    fake_commit("g", "wide", 1, 100);
+    assert_healthy();
+    fake_group("g")->owned = "01";
+    assert_problems("warning group-unassigned g", "wide-2 has 100 unread");
+}
+
 /* ---- commits beyond the end ---- */
 
 static void test_a_lag_that_is_unknown_has_a_row(void **state)
@@ -49,7 +95,7 @@ static void test_a_lag_that_is_unknown_has_a_row(void **state)
     fake_commit("g", "t", 0, 100);
     fake_commit("g", "t", 1, 101);
     assert_contains(fs_read(GROUP_STATUS), "lag unknown");
-    fake_commit("other", "t", 1, 50);
+    commit_in_one("other", 1, 50);
     assert_problems("warning group-ahead g, warning group-stopped other", "t-1 ends at 100, but the commit is 101");
     join("t", "0");
     assert_problems("warning group-stopped other, unknown group-unassigned g", "beyond its end");
@@ -81,7 +127,7 @@ static void lose_second_commits(struct fake_call *c)
 
 static void test_a_commit_beyond_the_end_needs_a_second_reading(void **state)
 {
-    fake_commit("g", "t", 0, 150);
+    commit_in_one("g", 0, 150);
     fake.after = reset_commit;
     assert_healthy();
     fake_commit("g", "t", 0, 150);
@@ -106,7 +152,7 @@ static void assert_upper_bounds(void)
 
 static void test_with_compaction_or_transactions_no_loss_is_stated(void **state)
 {
-    fake_commit("g", "t", 0, 10);
+    commit_in_one("g", 0, 10);
     fake_partition("t", 0)->start = 20;
     assert_null(strstr(fs_read(PROBLEMS), "up to"));
     assert_contains(fs_read(GROUP_STATUS), "has missed messages");
@@ -120,7 +166,7 @@ static void test_with_compaction_or_transactions_no_loss_is_stated(void **state)
 static void test_offsets_without_a_timestamp_are_not_old(void **state)
 {
     struct fake_partition *p = fake_partition("t", 0);
-    fake_commit("g", "t", 0, 10);
+    commit_in_one("g", 0, 10);
     p->first_dated = 100;
     assert_problems("unknown group-stopped g", "no message has a timestamp");
     p->first_dated = p->recent = 50;
@@ -146,7 +192,7 @@ static void find_nothing(struct fake_call *c)
 static void test_a_segment_that_compaction_has_emptied_hides_no_message(void **state)
 {
     fake_set_config("topics/t", "cleanup.policy", "compact");
-    fake_commit("g", "t", 0, 10);
+    commit_in_one("g", 0, 10);
     fake.after = find_nothing;
     empty_from_ms = 1;
     assert_problems("warning group-stopped g", "up to 90 unread");
@@ -220,6 +266,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
             FAKE_TEST(test_an_unowned_partition_without_a_commit_counts_from_its_start),
             FAKE_TEST(test_only_the_topics_of_the_members_need_owners),
+            FAKE_TEST(test_a_partition_without_a_commit_counts_after_the_members_have_left),
+            FAKE_TEST(test_only_an_idle_consumer_group_awaits_a_consumer),
+            FAKE_TEST(test_a_partition_that_is_handed_over_counts_for_its_last_owner),
             FAKE_TEST(test_a_lag_that_is_unknown_has_a_row),
             FAKE_TEST(test_a_commit_beyond_the_end_needs_a_second_reading),
             FAKE_TEST(test_with_compaction_or_transactions_no_loss_is_stated),

@@ -43,7 +43,7 @@ static void test_only_old_messages_count(void **state)
 static void test_a_future_timestamp_hides_the_age_of_a_lag(void **state)
 {
     struct fake_partition *p = fake_partition("t", 0);
-    fake_commit("g", "t", 0, 60);
+    commit_in_one("g", 0, 60);
     p->recent = 50;
     p->recent_age_ms = -DEFAULT_MAX_LAG_MS;
     assert_healthy();
@@ -77,13 +77,13 @@ static void test_a_console_consumer_counts_only_while_it_runs(void **state)
     fake_commit("console-consumer-123", "t", 0, 10);
     assert_healthy();
     join("console-consumer-123", "01");
-    fake_commit("console-consumer-1a", "t", 0, 10);
+    commit_in_one("console-consumer-1a", 0, 10);
     assert_problems("warning group-behind console-consumer-123, warning group-stopped console-consumer-1a", "");
 }
 
 static void test_a_subject_is_one_field(void **state)
 {
-    fake_commit("a b/%\n", "t", 0, 10);
+    commit_in_one("a b/%\n", 0, 10);
     assert_problems("warning group-stopped a%20b%2F%25%0A", "");
 }
 
@@ -134,7 +134,7 @@ static void commit_and_purge(struct fake_call *c)
 static void test_a_second_reading_of_the_commit_refutes_an_overrun(void **state)
 {
     fake_partition("t", 0)->recent = 100;
-    fake_commit("g", "t", 0, 10);
+    commit_in_one("g", 0, 10);
     fake.before = commit_and_purge;
     assert_healthy();
     assert_int_equal(fake_partition("t", 0)->start, 50);
@@ -149,7 +149,7 @@ static void lose_commits_after_purge(struct fake_call *c)
 static void test_an_overrun_is_unknown_without_the_second_reading(void **state)
 {
     fake_partition("t", 0)->recent = 100;
-    fake_commit("g", "t", 0, 10);
+    commit_in_one("g", 0, 10);
     fake.before = commit_and_purge;
     fake.after = lose_commits_after_purge;
     assert_problems("unknown group-overrun g, unknown group-stopped g", g_strerror(ETIMEDOUT));
@@ -169,7 +169,7 @@ static void test_a_transaction_counts_once_it_blocks_an_old_message(void **state
     p->unstable = 41;
     assert_problems("warning transaction-open t, warning group-behind g", "41 messages of t-1, from offset 59");
     assert_contains(fs_read("/.state/topics/t/status"), "describe-producers --topic t --partition 1\n");
-    fake_commit("h", "t", 1, 50);
+    commit_in_one("h", 1, 50);
     assert_problems("warning transaction-open t, warning group-behind g, warning group-stopped h", "");
 }
 

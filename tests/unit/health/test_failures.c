@@ -122,7 +122,7 @@ static void try_faults(const struct failing_request *request, const char *before
 /* The lag is young and the throttle has no rate, so every request is needed to show that they are harmless. */
 static void test_each_request_fails_in_each_way(void **state)
 {
-    fake_commit("g", "t", 0, 50);
+    commit_in_one("g", 0, 50);
     fake_partition("t", 0)->recent = 50;
     fake_set_config("topics/t", THROTTLED_REPLICAS, "*");
     for (size_t i = 0; i < G_N_ELEMENTS(requests); i++)
@@ -131,7 +131,7 @@ static void test_each_request_fails_in_each_way(void **state)
 
 static void test_the_last_stable_offset_is_unknown(void **state)
 {
-    fake_commit("g", "t", 0, 50);
+    commit_in_one("g", 0, 50);
     try_faults(&last_stable, "warning group-stopped g");
 }
 

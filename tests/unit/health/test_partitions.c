@@ -110,7 +110,7 @@ static void test_a_hidden_topic_is_found_by_its_logs(void **state)
     assert_problems("unknown partition-offline secret, unknown partition-under-min-isr secret, "
                     "unknown partition-under-replicated secret",
             "");
-    fake_commit("g", "t", 0, 100);
+    commit_in_one("g", 0, 100);
     fake_commit("g", "secret", 0, 10);
     assert_contains(fs_read(STATUS), "UNKNOWN: brokers are not fully checked; consumers are not fully checked");
     t->hidden = false;

@@ -68,6 +68,39 @@ static void assignments_are_parsed_whole_or_not_at_all(void **state)
     }
 }
 
+/* The owned partitions have the form of an assignment without its version. */
+static void a_subscription_keeps_its_topics_whatever_follows_them(void **state)
+{
+    enum { VERSION_SIZE = 2 };
+    for (int round = 0; round < 300; round++) {
+        struct arena *memory = arena_new();
+        g_autoptr(GByteArray) bytes = g_byte_array_new(), owned = g_byte_array_new();
+        group_partitions written = {0};
+        int32_t version = below(4), user_data = below(6) - 1;
+        wire_write_int(bytes, version, VERSION_SIZE);
+        g_byte_array_append(bytes, (const uint8_t *)"\0\0\0\1\0\1t", 7);
+        guint end_of_topics = bytes->len;
+        wire_write_int(bytes, user_data, 4);
+        while (user_data-- > 0)
+            wire_write_int(bytes, below(256), 1);
+        write_assignment(memory, owned, &written);
+        g_byte_array_append(bytes, owned->data + VERSION_SIZE, owned->len - VERSION_SIZE);
+        for (guint len = end_of_topics; len <= bytes->len; len++) {
+            g_autofree void *copy = g_memdup2(bytes->data, len);
+            struct group g = {0};
+            struct group_member m = {0};
+            group_parse_subscription(memory, copy, len, &g, &m);
+            assert_int_equal(g.subscribed.n, 1);
+            assert_int_equal(m.owned.n, version > 0 && len == bytes->len ? written.n : 0);
+            for (int32_t k = 0; k < MIN(m.owned.n, written.n); k++) {
+                assert_string_equal(m.owned.items[k].topic, written.items[k].topic);
+                assert_int_equal(m.owned.items[k].partition, written.items[k].partition);
+            }
+        }
+        arena_free(memory);
+    }
+}
+
 static void file_names_are_valid_and_distinct(void **state)
 {
     static const char *const pieces[] = {
@@ -129,6 +162,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
             cmocka_unit_test(assignments_are_parsed_whole_or_not_at_all),
+            cmocka_unit_test(a_subscription_keeps_its_topics_whatever_follows_them),
             cmocka_unit_test(file_names_are_valid_and_distinct),
             cmocka_unit_test(ids_hash_to_the_partitions_of_kafka),
             cmocka_unit_test(ids_hash_to_the_partitions_of_redpanda),
