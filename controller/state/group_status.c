@@ -42,7 +42,7 @@ static int64_t lag_of_member(const struct group *g, const struct group_member *m
     return sum;
 }
 
-static void append_members(struct state_file *f, const struct group *g, bool lags_are_current)
+static void append_members(struct state_file *f, const struct group *g, bool shows_zero)
 {
     g_autoptr(Sheet) sheet = sheet_new("MEMBER,HOST,>PARTITIONS,>LAG");
     WIRE_FOREACH (m, g->members) {
@@ -50,7 +50,8 @@ static void append_members(struct state_file *f, const struct group *g, bool lag
         sheet_text(sheet, member_name(f->query, m));
         sheet_text(sheet, m->host + (*m->host == '/'));
         sheet_count(sheet, is_known ? m->assigned.n : UNKNOWN);
-        sheet_count(sheet, is_known && lags_are_current ? lag_of_member(g, m) : UNKNOWN);
+        int64_t lag = is_known ? lag_of_member(g, m) : UNKNOWN;
+        sheet_count(sheet, lag != 0 || shows_zero ? lag : UNKNOWN);
     }
     g_string_append_c(f->text, '\n');
     sheet_append(sheet, f->text);
@@ -70,7 +71,7 @@ static GHashTable *find_owners(struct query *q, const struct group *g)
     return owners;
 }
 
-static void append_partitions(struct state_file *f, const struct group *g, bool lags_are_current)
+static void append_partitions(struct state_file *f, const struct group *g, bool shows_zero)
 {
     g_autoptr(GHashTable) owners = find_owners(f->query, g);
     g_autoptr(Sheet) sheet = sheet_new("TOPIC,>PARTITION,>COMMITTED,>END,>LAG,OWNER");
@@ -81,7 +82,7 @@ static void append_partitions(struct state_file *f, const struct group *g, bool 
             lag = p->end - first_unread(p);
             is_known = true;
         }
-        g_autofree char *lag_text = is_known && lags_are_current ? units_count(lag) : NULL;
+        g_autofree char *lag_text = is_known && (lag != 0 || shows_zero) ? units_count(lag) : NULL;
         const char *owner = g_hash_table_lookup(owners, p);
         if (!owner)
             owner = g->assignments_hidden ? UNKNOWN_WORD : "none";
@@ -115,7 +116,10 @@ static void append_title(struct state_file *f, const struct group *g, int64_t la
     const char *state = query_format(q, "%s, %s", g->state, counted(q, g->members.n, "member"));
     if (may_be_stale && g->members.n == 0)
         state = "state " UNKNOWN_WORD;
-    append_wrapped(f->text, "", query_format(q, "%s: %s, lag %s", g->name, state, lag_text), 2, 0);
+    const char *progress = query_format(q, "lag %s", lag_text);
+    if (lag == 0 && !group_has_commit(g))
+        progress = "no commits";
+    append_wrapped(f->text, "", query_format(q, "%s: %s, %s", g->name, state, progress), 2, 0);
     if (g->members.n == 0 && lag > 0 && !may_be_stale)
         g_string_append(f->text, "No consumer is in the group, so the lag does not shrink.\n");
     if (g->assignments_hidden)
@@ -123,7 +127,7 @@ static void append_title(struct state_file *f, const struct group *g, int64_t la
     int64_t unowned = 0;
     WIRE_FOREACH (p, g->offsets)
         unowned += p->is_unowned;
-    if (unowned > 0)
+    if (unowned > 0 && g->members.n > 0)
         g_string_append_printf(f->text, "Its topics have %s without an owner.\n", counted(q, unowned, "partition"));
     if (has_uncommitted(g))
         g_string_append(f->text, "A partition without a committed offset does not count towards the lag.\n");
@@ -153,8 +157,8 @@ void read_group_status(struct state_file *f)
         return;
     }
     WIRE_SORT(g->members, compare_members);
-    /* A coordinator that is behind would show an old lag of 0. */
-    bool lags_are_current = g->view != VIEW_MAY_BE_STALE || !group_looks_caught_up(g);
+    /* A coordinator that is behind would show an old lag of 0, and a group without commits has caught up nowhere. */
+    bool shows_zero = group_has_commit(g) && (g->view != VIEW_MAY_BE_STALE || !group_looks_caught_up(g));
     const char *failure = take_doubt(q);
     snapshot_add_groups(q, &snapshot, (group_list){.items = g, .n = 1}, failure);
     if (failure || (!g->ends_known && snapshot.groups_failure))
@@ -165,7 +169,7 @@ void read_group_status(struct state_file *f)
     const struct health h = judge_snapshot(q, snapshot, &f->state->config.health);
     append_problems(f, &h);
     if (g->members.n > 0)
-        append_members(f, g, lags_are_current);
+        append_members(f, g, shows_zero);
     if (g->offsets.n > 0)
-        append_partitions(f, g, lags_are_current);
+        append_partitions(f, g, shows_zero);
 }

@@ -31,13 +31,13 @@ static int64_t known_lag(struct query *q, const struct group *g, struct failure 
     return has_failed(q, first) ? UNKNOWN : lag;
 }
 
-static void append_group(struct state_file *f, const struct group *g, const char *after, struct failure *first)
+/* Appends the fields before the lag. */
+static void append_group(struct state_file *f, const struct group *g, struct failure *first)
 {
     bool known = has_known_members(f->query, g, first);
     append_name(f->text, g);
     append_field(f->text, known ? g->state : "", " ");
     append_number(f->text, known ? g->members.n : UNKNOWN, " ");
-    append_number(f->text, known_lag(f->query, g, first), after);
 }
 
 void read_groups_table(struct state_file *f)
@@ -47,8 +47,10 @@ void read_groups_table(struct state_file *f)
     if (!survey_groups(q, &groups, /* with_ends= */ true))
         return;
     struct failure first = query_take_failure(q);
-    WIRE_FOREACH (g, groups)
-        append_group(f, g, "\n", &first);
+    WIRE_FOREACH (g, groups) {
+        append_group(f, g, &first);
+        append_number(f->text, known_lag(q, g, &first), "\n");
+    }
     query_fail_with(q, first);
     query_tolerate(q, "fields");
 }
@@ -97,8 +99,13 @@ void read_marked_groups(struct state_file *f)
         if (p->rule->subject == SUBJECT_GROUP)
             add_to_mark(q, g_hash_table_lookup(by_name, p->subject), p, (int32_t)(p - h.problems.items));
     WIRE_SORT(marks, compare_marks);
-    WIRE_FOREACH (m, marks)
-        append_group(f, m->group, query_format(q, " %s\n", m->text ? m->text : ""), &first);
+    WIRE_FOREACH (m, marks) {
+        append_group(f, m->group, &first);
+        int64_t lag = known_lag(q, m->group, &first);
+        if (lag == 0 && !group_has_commit(m->group)) /* The table has 0, which a person would read as caught up. */
+            lag = UNKNOWN;
+        append_number(f->text, lag, query_format(q, " %s\n", m->text ? m->text : ""));
+    }
     query_fail_with(q, first);
     query_tolerate(q, "fields");
 }
