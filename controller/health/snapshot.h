@@ -98,6 +98,7 @@ struct snapshot {
     WIRE_ARRAY(struct gap) gaps;
 
     const char *unreachable;                                   /* why the cluster cannot be read, or NULL */
+    bool is_unmounted;                                         /* that is because nothing runs its cluster directory */
     const char *no_controller;                                 /* what shows that it has none, or NULL */
     WIRE_ARRAY(struct broker_health) brokers;                  /* sorted by id */
     const struct DescribeQuorumResponse_PartitionData *quorum; /* NULL if there is none, or it is unknown */

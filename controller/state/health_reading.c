@@ -183,6 +183,7 @@ struct snapshot read_snapshot(struct state_file *f)
         snapshot_set_unreachable(&s, status_of_source(q));
     } else if (!q->reader && q->readers->config.source.is_cluster_dir) {
         snapshot_set_unreachable(&s, "the cluster directory is not mounted, or only with -o ro, so it runs no brokers");
+        s.is_unmounted = true;
     } else {
         if (!q->reader)
             snapshot_add_gap(&s, ABOUT_CLUSTER, NULL, "this is a saved tree, so the present state is unknown");
