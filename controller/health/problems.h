@@ -55,6 +55,8 @@ struct problem {
     const struct health_rule *rule;
     const char *subject; /* a broker's id, a topic, the directory name of a group, or NULL */
     const char *detail;  /* what follows the headline, or why the check could not be made; may be NULL */
+    /* If this is set, it is the first of `count` partitions, and `detail` is only what follows their number. */
+    const char *first_partition;
     const char *command; /* a command that leads further; may be NULL */
     const char *file;    /* has more about this problem than the rule's file; may be NULL */
     int64_t count;       /* Within a rule, the highest comes first. */
@@ -93,12 +95,14 @@ const char *problem_text(struct arena *memory, const struct problem *p);
  * common, or is NULL. */
 const char *problems_headline(struct arena *memory, problem_list problems, size_t room, bool *ret_names);
 const char *problems_cause(struct arena *memory, problem_list problems);
+/* Returns the detail of the first problem, or NULL. If that names a partition, it counts those of all the problems. */
+const char *problems_detail(struct arena *memory, problem_list problems);
 /* Keeps in `common` only what `other` has too. */
 void common_brokers_narrow(struct arena *memory, struct common_brokers *common, const struct common_brokers *other);
 
 /* The exit statuses of monitoring plugins. */
 enum verdict { VERDICT_HEALTHY, VERDICT_WARNING, VERDICT_CRITICAL, VERDICT_UNKNOWN };
 /* Returns the first line of `.state/status`, which begins with a word for the verdict. */
-const char *verdict_line(struct arena *memory, problem_list problems);
+const char *verdict_line(const struct snapshot *s, problem_list problems);
 /* Returns the verdict of a text that begins with such a line, and VERDICT_UNKNOWN for any other text. */
 enum verdict verdict_of_screen(const char *text);

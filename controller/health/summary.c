@@ -1,4 +1,5 @@
 /* Words for one problem, for the problems of one rule, and for the verdict. */
+#include <inttypes.h>
 #include <string.h>
 #include "controller/health/problems.h"
 #include "fs/base/units.h"
@@ -44,6 +45,18 @@ const char *problems_headline(struct arena *memory, problem_list problems, size_
             return arena_text(memory, text->str, text->len);
     }
     return arena_format(memory, "%s %s", arena_counted(memory, n, rule->noun), predicate);
+}
+
+const char *problems_detail(struct arena *memory, problem_list problems)
+{
+    const struct problem *first = problems.items;
+    if (!first->first_partition)
+        return first->detail;
+    int64_t partitions = 0;
+    WIRE_FOREACH (p, problems)
+        partitions += p->count;
+    const char *more = partitions > 1 ? arena_format(memory, " and %" PRId64 " more", partitions - 1) : "";
+    return arena_format(memory, "%s%s%s", first->first_partition, more, first->detail ? first->detail : "");
 }
 
 void common_brokers_narrow(struct arena *memory, struct common_brokers *common, const struct common_brokers *other)
@@ -100,8 +113,9 @@ const char *problem_text(struct arena *memory, const struct problem *p)
     const problem_list one = {.items = (struct problem *)p, .n = 1};
     bool names;
     const char *text = problems_headline(memory, one, SIZE_MAX, &names), *cause = problems_cause(memory, one);
-    if (p->detail)
-        text = arena_format(memory, "%s: %s", text, p->detail);
+    const char *detail = problems_detail(memory, one);
+    if (detail)
+        text = arena_format(memory, "%s: %s", text, detail);
     return cause ? arena_format(memory, "%s; %s", text, cause) : text;
 }
 
@@ -128,7 +142,7 @@ static const char *describe_side(problem_list problems, bool of_consumers)
     return "are OK";
 }
 
-const char *verdict_line(struct arena *memory, problem_list problems)
+const char *verdict_line(const struct snapshot *s, problem_list problems)
 {
     static const enum verdict verdicts[] = {
             [PROBLEM_CRITICAL] = VERDICT_CRITICAL,
@@ -136,9 +150,12 @@ const char *verdict_line(struct arena *memory, problem_list problems)
             [PROBLEM_UNKNOWN] = VERDICT_UNKNOWN,
     };
     if (problems.n == 0 || problems.items->level >= PROBLEM_NOTE)
-        return arena_format(memory, "%s no problems found in brokers or consumers.", verdict_words[VERDICT_HEALTHY]);
-    return arena_format(memory, "%s brokers %s; consumers %s.", verdict_words[verdicts[problems.items->level]],
-            describe_side(problems, false), describe_side(problems, true));
+        return arena_format(s->memory, "%s no problems found in brokers or consumers.", verdict_words[VERDICT_HEALTHY]);
+    const char *word = verdict_words[verdicts[problems.items->level]];
+    if (s->is_unmounted)
+        return arena_format(s->memory, "%s the cluster directory is not mounted, or only with -o ro.", word);
+    return arena_format(s->memory, "%s brokers %s; consumers %s.", word, describe_side(problems, false),
+            describe_side(problems, true));
 }
 
 enum verdict verdict_of_screen(const char *text)

@@ -12,6 +12,7 @@ enum { FILE_COLUMN = 46, BAR_WIDTH = 20, MAX_REASON_LINES = 4, MAX_LABEL = 30 };
 enum { MIN_TABLE_LINES = 4 };
 #define INDENT "           "
 #define ALL_PROBLEMS ".state/views/problems"
+#define THE_REST "  (the rest is in " ALL_PROBLEMS ")\n"
 
 struct screen {
     GString *out;
@@ -19,7 +20,8 @@ struct screen {
     struct health health;
     const char *label;
     const char *moves;     /* their progress, or NULL if there are none */
-    unsigned reason_lines; /* how many lines a detail or a reason may take */
+    unsigned reason_lines; /* a detail or a reason that needs more lines is left out */
+    bool has_left_out;
 };
 
 static unsigned count_lines(const GString *text)
@@ -83,6 +85,18 @@ static void append_with_file(const struct screen *screen, const char *label, con
 
 /* ---- the problems ---- */
 
+/* The last words of a text can qualify the first ones, so it is shown whole or not at all. Returns whether it fits. */
+static bool append_whole(struct screen *screen, const char *label, const char *text, unsigned max_lines)
+{
+    g_autoptr(GString) lines = g_string_new(NULL);
+    append_wrapped(lines, label, text, 4, 0);
+    bool fits = count_lines(lines) <= max_lines;
+    if (fits)
+        g_string_append(screen->out, lines->str);
+    screen->has_left_out |= !fits;
+    return fits;
+}
+
 /* Takes the first problems off `rest`, as long as they have the same level and rule. */
 static problem_list take_rule(problem_list *rest)
 {
@@ -106,10 +120,10 @@ static problem_list with_levels(problem_list all, enum problem_level first, enum
 }
 
 /* A rule gets a headline, and below it the common cause of its problems, or else the detail of the worst one. */
-static void append_rule(const struct screen *screen, problem_list problems)
+static void append_rule(struct screen *screen, problem_list problems)
 {
     const struct problem *worst = problems.items;
-    const char *file = worst->rule->file, *detail = worst->detail;
+    const char *file = worst->rule->file, *detail = problems_detail(screen->memory, problems);
     bool names_subjects;
     const char *headline = problems_headline(screen->memory, problems, room_beside("  ", file), &names_subjects);
     if (problems.n == 1 && worst->file && g_str_is_ascii(worst->file) &&
@@ -120,17 +134,17 @@ static void append_rule(const struct screen *screen, problem_list problems)
     const char *cause = problems_cause(screen->memory, problems);
     if (cause)
         detail = cause;
-    else if (detail && worst->rule->counts && problems.n > 1)
+    else if (detail && worst->rule->counts && problems.n > 1 && !worst->first_partition)
         detail = arena_format(screen->memory, "for example, %s", detail);
     else if (detail && worst->rule->noun && !worst->rule->counts && (problems.n > 1 || !names_subjects))
         detail = arena_format(screen->memory, "%s: %s", worst->subject, detail);
-    /* Most clusters have some groups that are behind by design, which must not push the rest off the screen. */
-    unsigned lines = worst->rule->needs == ABOUT_GROUPS ? 1 : screen->reason_lines;
-    if (detail && screen->reason_lines > 0)
-        append_wrapped(screen->out, "    ", detail, 4, lines);
+    /* Most clusters have some groups that are behind by design, so their details are left out sooner than others. */
+    unsigned lines = worst->rule->needs == ABOUT_GROUPS ? (screen->reason_lines + 1) / 2 : screen->reason_lines;
+    if (detail)
+        append_whole(screen, "    ", detail, lines);
 }
 
-static void append_section(const struct screen *screen, const char *title, problem_list problems)
+static void append_section(struct screen *screen, const char *title, problem_list problems)
 {
     if (problems.n > 0)
         g_string_append_printf(screen->out, "\n%s\n", title);
@@ -139,7 +153,7 @@ static void append_section(const struct screen *screen, const char *title, probl
 }
 
 /* One fault, such as a missing permission, leaves several rules unchecked. They share a line. */
-static void append_unknown(const struct screen *screen, problem_list problems)
+static void append_unknown(struct screen *screen, problem_list problems)
 {
     g_autoptr(GHashTable) shown = g_hash_table_new(g_str_hash, g_str_equal);
     if (problems.n > 0)
@@ -154,17 +168,17 @@ static void append_unknown(const struct screen *screen, problem_list problems)
             const problem_list next = take_rule(&rest);
             others += strcmp(next.items->detail, first->detail) == 0 ? next.n : 0;
         }
-        g_autoptr(GString) text = g_string_new(first->rule->name);
-        if (first->subject)
-            g_string_append_printf(text, " of %s", first->subject);
+        const char *subject = first->subject ? arena_format(screen->memory, " of %s", first->subject) : "";
+        const char *more = "";
         if (others > 0)
-            g_string_append_printf(text, " and %s", arena_counted(screen->memory, others, "more check"));
-        g_string_append_printf(text, ": %s", first->detail);
-        append_wrapped(screen->out, "  ", text->str, 4, MAX(screen->reason_lines, 1));
+            more = arena_format(screen->memory, " and %s", arena_counted(screen->memory, others, "more check"));
+        const char *text = arena_format(screen->memory, "%s%s%s: %s", first->rule->name, subject, more, first->detail);
+        if (!append_whole(screen, "  ", text, MAX(screen->reason_lines, 1)))
+            g_string_append_printf(screen->out, "  %s%s\n", first->rule->name, more);
     }
 }
 
-static void append_problems(const struct screen *screen)
+static void append_problems(struct screen *screen)
 {
     const problem_list all = screen->health.problems;
     int32_t ignored = with_levels(all, PROBLEM_IGNORED, PROBLEM_IGNORED).n;
@@ -202,7 +216,6 @@ static const char *describe_throttle(const struct snapshot *s)
     return arena_format(s->memory, "throttle %s", describe_rates(s->memory, rates));
 }
 
-/* The name comes last, because a long one is cut. */
 static void append_unthrottled(const struct screen *screen, const char *label, struct counted_moves moves)
 {
     if (moves.n == 0)
@@ -210,7 +223,7 @@ static void append_unthrottled(const struct screen *screen, const char *label, s
     g_autoptr(GString) text = g_string_new(label);
     if (moves.n > 1)
         g_string_append_printf(text, "%s, such as ", arena_counted(screen->memory, moves.n, "move"));
-    append_wrapped(screen->out, INDENT, g_string_append(text, moves.first)->str, 0, 1);
+    append_wrapped(screen->out, INDENT, g_string_append(text, moves.first)->str, strlen(INDENT), 0);
 }
 
 static void append_activity(const struct screen *screen)
@@ -260,6 +273,15 @@ static void add_broker(Sheet *sheet, struct arena *memory, const struct broker_h
     sheet_text(sheet, b->offline_dir ? "a log dir is offline" : disk);
 }
 
+/* Returns the lines that the table needs to show all brokers that are down, or 0 if there are none. */
+static int lines_for_down_brokers(const struct snapshot *s)
+{
+    int down = 0;
+    WIRE_FOREACH (b, s->brokers)
+        down += b->is_down;
+    return down > 0 ? MIN(down + 1, s->brokers.n) + 2 : 0;
+}
+
 /* If not all brokers fit, it keeps those that are down, and then those with the fullest disks. */
 static void append_brokers(struct screen *screen, int lines, const char *file)
 {
@@ -294,29 +316,33 @@ static void cut_to_screen(GString *text)
         return;
     while (count_lines(text) >= SCREEN_LINES)
         g_string_truncate(text, (gsize)((char *)memrchr(text->str, '\n', text->len - 1) + 1 - text->str));
-    g_string_append(text, "  (the rest is in " ALL_PROBLEMS ")\n");
+    g_string_append(text, THE_REST);
 }
 
-/* The reasons are shortened until everything fits. They are dropped only if even the empty lines are too many. */
+/* If the screen is too long even without its empty lines, the longest details are left out until it fits. */
 static void append_screen(struct screen *screen)
 {
     enum { FOOTER_LINES = 2 };
     const struct snapshot *s = &screen->health.snapshot;
     bool has_brokers = s->facts.hosted_brokers || s->facts.remote_brokers;
     int left;
-    for (screen->reason_lines = MAX_REASON_LINES;; screen->reason_lines--) {
-        g_string_printf(screen->out, "%s\n", verdict_line(s->memory, screen->health.problems));
+    for (screen->reason_lines = SCREEN_LINES;; screen->reason_lines--) {
+        screen->has_left_out = false;
+        g_string_printf(screen->out, "%s\n", verdict_line(s, screen->health.problems));
         append_title(screen);
         append_problems(screen);
         append_activity(screen);
+        if (screen->has_left_out)
+            g_string_append(screen->out, THE_REST);
         left = SCREEN_LINES - (int)count_lines(screen->out);
-        if (left < 0 && screen->reason_lines == 1)
+        if (left < 0)
             left += (int)g_string_replace(screen->out, "\n\n", "\n", 0);
         if (left >= 0 || screen->reason_lines == 0)
             break;
     }
-    append_brokers(screen, left - FOOTER_LINES, has_brokers ? ".state/views/disks" : "brokers/ids");
-    if (left >= FOOTER_LINES && has_brokers && s->has_topics)
+    bool has_footer = left >= lines_for_down_brokers(s) + FOOTER_LINES;
+    append_brokers(screen, has_footer ? left - FOOTER_LINES : left, has_brokers ? ".state/views/disks" : "brokers/ids");
+    if (has_footer && has_brokers && s->has_topics)
         g_string_append(screen->out, "\nConsumer lag: .state/views/groups    Topics: .state/views/topics\n");
     cut_to_screen(screen->out);
 }

@@ -85,7 +85,7 @@ static enum verdict verdict_with(const char *text)
     struct snapshot s = {.memory = arena_new(), .no_controller = "none is elected"};
     *wire_add(s.memory, s.brokers) = (struct broker_health){.id = 1, .is_down = true};
     snapshot_add_gap(&s, ABOUT_DISK_SPACE, NULL, "it is not reported");
-    enum verdict verdict = verdict_of_screen(verdict_line(s.memory, find_problems(&s, patterns)));
+    enum verdict verdict = verdict_of_screen(verdict_line(&s, find_problems(&s, patterns)));
     arena_free(s.memory);
     return verdict;
 }
