@@ -51,12 +51,11 @@ static struct problem *add_partitions(struct judging *j, const struct topic_info
             problem->count++;
             common_brokers_narrow(j->memory, &problem->common, &suspects);
         } else {
-            problem = add_problem(j, t->name, arena_format(j->memory, "%s-%d", t->name, p->id));
+            problem = add_problem(j, t->name, NULL);
+            problem->first_partition = arena_format(j->memory, "%s-%d", t->name, p->id);
             problem->common = suspects;
         }
     }
-    if (problem && problem->count > 1)
-        problem->detail = arena_format(j->memory, "%s and %" PRId64 " more", problem->detail, problem->count - 1);
     return problem;
 }
 
@@ -86,7 +85,7 @@ void judge_partition_under_replicated(struct judging *j)
     WIRE_FOREACH (t, j->snapshot->topics.topics) {
         struct problem *problem = add_partitions(j, t, is_under_replicated);
         if (problem && !j->snapshot->moves_known)
-            problem->detail = arena_format(j->memory, "%s, unless a move is adding replicas", problem->detail);
+            problem->detail = ", unless a move is adding replicas";
     }
 }
 
@@ -117,8 +116,7 @@ void judge_partition_under_min_isr(struct judging *j)
         if (!capped)
             continue;
         capped->level = PROBLEM_NOTE;
-        capped->detail =
-                arena_format(j->memory, "%s; Kafka caps the minimum at the replication factor", capped->detail);
+        capped->detail = "; Kafka caps the minimum at the replication factor";
     }
 }
 
