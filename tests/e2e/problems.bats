@@ -83,9 +83,11 @@ random_cluster() {
     cd /
     stop_kafkafs
     run -2 "$KAFKAFS" --status "$C"
-    [[ $output == *'is not mounted'* && $output != *down* ]]
+    [[ ${lines[0]} == 'CRITICAL: the cluster directory is not mounted'* && $output != *down* ]]
+    run -3 "$KAFKAFS" --status --ignore=<(echo 'cluster-unreachable -') "$C"
+    [[ ${lines[0]} == 'UNKNOWN: the cluster directory is not mounted'* ]]
     run -2 "$KAFKAFS" --status "$LIVE"
-    [[ $output == CRITICAL:*refused* ]]
+    [[ $output == CRITICAL:*refused* && $output != *mounted* ]]
     run -3 "$KAFKAFS" --status --ignore=<(echo 'cluster-unreachable -') "$LIVE"
 }
 
@@ -140,6 +142,60 @@ random_cluster() {
     rows 'unknown group-stopped g' 'ignored group-overrun g' 'ignored group-stopped g'
 }
 
+@test "an age covers a group only if it covers each of its partitions" {
+    echo 'group-stopped g 2h' >"$W/ignored"
+    hosted -o "ignore=$W/ignored"
+    topic wide '{"0":[1],"1":[1]}'
+    mkdir .state/groups/g
+    dated() { echo "wide $1 0 500 $(date -ud "$2 ago" +%FT%TZ)" >.state/topics/wide/offsets; }
+    dated '*' '1 hour'
+    echo 'wide * 100' >>.state/groups/g/offsets
+    rows 'ignored group-stopped g'
+    for partition in 0 1; do
+        dated '*' '1 hour'
+        dated $partition '3 hours'
+        rows 'warning group-stopped g'
+    done
+}
+
+@test "a partition without a commit is reported with and without members, and an age covers both" {
+    : >"$W/ignored"
+    hosted -o "ignore=$W/ignored"
+    topic grown '{"0":[1],"1":[1]}'
+    echo "grown * 0 500 $(date -ud '1 hour ago' +%FT%TZ)" >.state/topics/grown/offsets
+    mkdir .state/groups/g
+    echo 'grown 0 500' >>.state/groups/g/offsets
+    for members in 'm app host grown-0' none; do
+        echo "$members" >.state/groups/g/members
+        : >"$W/ignored"
+        rows 'warning group-unassigned g'
+        "$KAFKAFS" --cat "$LIVE" .state/tables/problems | grep 'grown-1 has 500 unread .* no commit$'
+        is "$(cat .state/groups/g/{lag,offsets} | xargs)" '0 grown 0 500 500 0'
+        grep -x 'group-unassigned g 2h' .state/groups/g/status >"$W/ignored"
+        rows 'ignored group-unassigned g'
+    done
+    # A group that has left this topic behind can drop it.
+    echo 't 0 500' >>.state/groups/g/offsets
+    grep ^echo .state/groups/g/status | sh
+    is "$(<.state/groups/g/offsets)" 't 0 500 500 0'
+    rows
+}
+
+@test "the limit for markers holds while retention deletes them, and many unread messages get none like it" {
+    : >"$W/ignored"
+    hosted -o "ignore=$W/ignored"
+    topic __transaction_state '{"0":[1]}'
+    group sink 496
+    group late 100
+    grep ^group- .state/groups/sink/status >"$W/ignored"
+    is "$(<"$W/ignored")" 'group-* sink 20'
+    echo "t 0 498 500 $(date -ud '1 hour ago' +%FT%TZ)" >.state/topics/t/offsets
+    rows 'warning group-overrun late' 'warning group-stopped late' 'ignored group-'{overrun,stopped}' sink'
+    grep -x 'group-overrun late 500' .state/groups/late/status
+    : >"$W/ignored"
+    is "$(grep ^group- .state/groups/sink/status)" 'group-* sink 20'
+}
+
 @test "a group's status prints limits that cover each kind of row" {
     : >"$W/ignored"
     hosted -o "ignore=$W/ignored"
@@ -189,14 +245,17 @@ random_cluster() {
     run -1 "$KAFKAFS" -o ignore="$W/none" "$C" "$M"
 }
 
-@test "the screen gives a group rule two lines, with any number of groups and any names" {
+@test "the screen gives a group rule a headline and one whole detail, with any number of groups and any names" {
+    problem_lines() { sed -n '/^PROBLEMS/,/^$/p' .state/status | grep '^ '; }
     hosted
     group "$(printf 'é%.0s' {1..15})" 1
-    is "$(sed -n '/^PROBLEMS/,/^$/p' .state/status | grep -c '^ ')" 2
+    is "$(problem_lines | tail -n +2 | tr -d ' \n')" "$(printf '%%C3%%A9%.0s' {1..15}):t-0has499unreadmessagesdatedover5minutesago"
     grep ' .state/views/groups$' .state/status
     for name in "$(printf 'x%.0s' {1..240})" g{1..30}; do group "$name" 0; done
-    is "$(sed -n '/^PROBLEMS/,/^$/p' .state/status | grep -c '^ ')" 2
+    is "$(problem_lines | wc -l)" 2
     grep '32 groups have stopped' .state/status
+    topic __transaction_state '{"0":[1]}'
+    [[ $(problem_lines | xargs) == *'these may be compacted, aborted or markers' ]]
 }
 
 # ---- a hosted cluster ------------------------------------------------------------------------------------------------

@@ -59,6 +59,7 @@ has_problems() {
 fits_screen() {
     [ "$(wc -l <<<"$TEXT")" -le 22 ]
     [ "$(wc -L <<<"$TEXT")" -le 80 ]
+    [[ $TEXT != *...* ]]
 }
 is_healthy() {
     shows status '^Healthy'
@@ -181,6 +182,37 @@ is_healthy() {
     fits_screen
 }
 
+@test "on a full screen, the longest details are left out whole, and a line says where they are" {
+    hosted
+    long=$(printf 'x%.0s' {1..240})
+    topic "$long" '{"0":[3]}'
+    topic "y$long" '{"0":[1]}'
+    settle
+    echo "y$long 0 0 9 2020-01-01T00:00:00Z" >".state/topics/y$long/offsets"
+    mkdir ".state/groups/$long"
+    echo "y$long 0 0" >>".state/groups/$long/offsets"
+    kill_broker 3
+    delete_topic "$long"
+    settle
+    has_problems '1 group has stopped' 'deletion is stuck' 'all lack broker 3' 'the rest is in .state/views/problems'
+    [[ $TEXT != *unread* ]]
+    start_broker 3
+    settle
+    has_problems '1 group has stopped'
+    [[ $(xargs <<<"$TEXT") == *'9 unread messages dated over 1 day ago'* && $TEXT != *'the rest'* ]]
+}
+
+@test "and N more counts the partitions of the headline, in all topics" {
+    hosted
+    topic a '{"0":[2],"1":[2],"2":[3]}'
+    topic b '{"0":[3],"1":[3]}'
+    settle
+    kill_broker 2
+    kill_broker 3
+    has_problems '5 partitions have no leader' '^ a-0 and 4 more$'
+    grep '^critical partition-offline a 3 partitions have no leader: a-0 and 2 more$' .state/tables/problems
+}
+
 # bats test_tags=slow
 @test "on kafka://, a check that cannot be made is unknown, and the cluster is then not healthy" {
     bootstrap
@@ -273,6 +305,21 @@ topic_and_group() {
     echo 29 >"$P/error.OffsetFetch"
     shows topics/orders/status '^GROUPS unknown: .'
     shows groups/billing/status '^UNKNOWN state, members and lag: .'
+}
+
+@test "a group without any commit shows no lag of 0 to people, and the same as ever to scripts" {
+    hosted
+    topic empty '{"0":[1],"1":[1]}'
+    settle
+    mkdir .state/groups/{new,idle,done}
+    printf '%s\n' 'a app host empty-0' 'b app host -' >.state/groups/idle/members
+    echo 'empty * 0' >>.state/groups/done/offsets
+    shows views/groups '^new Empty 0 unknown$' '^idle Stable 2 unknown$' '^done Empty 0 0$' 'no lag until it has committed'
+    shows groups/new/status '^new: Empty, 0 members, no commits$'
+    shows groups/idle/status 'no commits$' '^b .* 0 unknown$' '^empty 1 none 0 unknown none$'
+    shows groups/done/status 'lag 0$' '^empty 1 0 0 0 none$'
+    is "$(cat .state/groups/{new,idle}/lag | xargs)" '0 0'
+    grep -x 'idle Stable 2 0' .state/tables/groups
 }
 
 @test "the status names a topic whose overrides are not applied, and the topic's has the command that applies them" {

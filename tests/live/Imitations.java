@@ -1,10 +1,14 @@
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
+import org.apache.kafka.clients.consumer.CooperativeStickyAssignor;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -40,6 +44,7 @@ public final class Imitations {
         var topics = List.of(args).subList(2, args.length);
         switch (args[1]) {
             case "consume" -> topics.forEach(topic -> new Thread(() -> consume(topics.get(0), topic)).start());
+            case "cooperate" -> cooperate(topics.get(0));
             case "overlap" -> overlap(topics.get(0));
             case "undated" -> undated(topics.get(0));
             case "overwrite" -> overwrite(topics.get(0));
@@ -51,7 +56,7 @@ public final class Imitations {
     private static void consume(String group, String topic) {
         Map<String, Object> settings = Map.of("bootstrap.servers", broker, "group.id", group, "enable.auto.commit", false,
                 "isolation.level", "read_committed", "auto.offset.reset", "earliest", "heartbeat.interval.ms", 200,
-                "partition.assignment.strategy", FirstPartition.class.getName());
+                "session.timeout.ms", 6000, "partition.assignment.strategy", FirstPartition.class.getName());
         var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
         consumer.subscribe(Set.of(topic));
         while (true) {
@@ -61,6 +66,27 @@ public final class Imitations {
                 consumer.commitAsync(Map.of(partition, new OffsetAndMetadata(record.offset() + 1)), null);
             }
         }
+    }
+
+    /** A member reads nothing. Once it has both partitions, a second one joins, and the hand-over never ends. */
+    private static void cooperate(String topic) {
+        Map<String, Object> settings = Map.of("bootstrap.servers", broker, "group.id", topic, "enable.auto.commit", false,
+                "heartbeat.interval.ms", 200, "partition.assignment.strategy", CooperativeStickyAssignor.class.getName());
+        var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+        consumer.subscribe(Set.of(topic), new ConsumerRebalanceListener() {
+            public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
+                consumer.pause(partitions);
+                if (partitions.size() == 2)
+                    new Thread(() -> cooperate(topic)).start();
+            }
+
+            public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
+                System.out.println("revoking " + partitions);
+                new Semaphore(0).acquireUninterruptibly();
+            }
+        });
+        while (true)
+            consumer.poll(Duration.ofMillis(200));
     }
 
     private static KafkaProducer<String, String> producer(String key, String value) {

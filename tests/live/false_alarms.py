@@ -6,6 +6,8 @@ from pathlib import Path
 
 import jvm
 from harm import WITH_EXTRAS, Site, streams_application
+from other_clients import imitation
+from problems import has_problems
 from story import equal, eventually, find, scaled, write_moves
 from suite import suite
 
@@ -85,6 +87,20 @@ def a_deleted_segment_makes_no_message_old(c):
     equal(c.sh("grep purged .state/tables/problems | cut -d' ' -f1-3"), 'warning group-stopped purged-old')
 
 
+def a_partition_that_is_handed_over_is_not_unassigned(c):
+    """The group lags, so it has one true warning. Between the two rebalances, Kafka shows one partition without an owner."""
+    c.topic('handed', '1/2')
+    for partition in 0, 1:
+        c.produce(f'handed:{partition}')
+    c.sh("cat .state/settled; mkdir .state/groups/handed; echo 'handed * 10' >> .state/groups/handed/offsets")
+    with imitation(c, 'cooperate', 'handed') as (_, log):
+        eventually(lambda: find('^revoking', jvm.said(log)), jvm.LIMIT)
+        equal(c.sh('cat .state/groups/handed/state'), 'Stable')
+        find(r'\A-\nhanded-[01]\Z', c.sh("cut -d' ' -f4 .state/groups/handed/members | LC_ALL=C sort"))
+        find('its owner is .*2 partitions affected', has_problems(c, 'handed', 'warning group-behind'))
+        find(r'^consumer-handed-\S+ +\S+ +2 +180$', c.read('.state/groups/handed/status'))
+
+
 def control_a_stopped_application_is_found(c):
     c.mount('max_lag=1')
     eventually(lambda: find('^warning group-(behind|stopped) counter ', c.read('.state/tables/problems')))
@@ -106,4 +122,5 @@ def busy_cluster(run):
     with streams_application(c):
         run.test(f'{c.name}: no warning appears', no_warning_appears, c, traffic)
     run.test(f'{c.name}: a deleted segment makes no message old', a_deleted_segment_makes_no_message_old, c)
+    run.test(f'{c.name}: a partition that is handed over is not unassigned', a_partition_that_is_handed_over_is_not_unassigned, c)
     run.test(f'{c.name}: control: a stopped application is found', control_a_stopped_application_is_found, c)

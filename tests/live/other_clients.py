@@ -53,6 +53,7 @@ def await_old(c, row):
 
 
 def a_new_partition_has_no_owner(c):
+    """The warning outlasts the reader, which is killed."""
     c.topic('grown', '1')
     c.produce('grown', 5)
     with imitation(c, 'consume', 'grown') as (_, log):
@@ -63,6 +64,8 @@ def a_new_partition_has_no_owner(c):
         find('grown-1 has 500 unread', has_problems(c, 'grown', 'warning group-unassigned'))
         find(r'^grown +1 +none +500 +500 +none$', c.read('.state/groups/grown/status'))
         equal((len(messages_read(log)), c.read('.state/groups/grown/lag')), (5, '0\n'))
+    eventually(lambda: find('^grown Empty 0 0$', c.sh('cat .state/tables/groups')), jvm.LIMIT)
+    find('grown-1 has 500 unread.* no commit', has_problems(c, 'grown', 'warning group-unassigned'))
 
 
 def the_topic_of_another_member_has_no_owner(c):
@@ -151,10 +154,10 @@ def markers_are_not_called_lost_messages(c):
     with imitation(c, 'consume', 'ledger'):
         c.shows('committed ledger', '2', jvm.LIMIT)
         eventually(lambda: find('up to 4 .*aborted or markers', has_problems(c, 'ledger', 'warning group-behind')))
-        ignored.write_text(find('^(group-behind ledger 20\n)', c.read('.state/groups/ledger/status')))
+        ignored.write_text(find(r'^(group-\* ledger 20\n)', c.read('.state/groups/ledger/status')))
         has_problems(c, 'ledger', 'ignored group-behind')
         c.given('trim ledger 6')
-        text = has_problems(c, 'ledger', 'warning group-overrun')
+        text = has_problems(c, 'ledger', 'ignored group-overrun')
         assert 'up to 4' in text and not re.search('missed|deleted|lost', text), text
 
 

@@ -44,7 +44,7 @@ def status(known, down, controlled):
 def problems(known, down, controlled):
     """Each true problem has a row, or its rule is called unknown. No problem is made up."""
     true = {(rule, row[0].rpartition('-')[0]) for name, rule in RULES.items() for row in known[f'partitions/{name}']}
-    true |= {('group-behind', 'billing'), ('group-stopped', 'audit')}
+    true |= {('group-behind', 'billing'), ('group-stopped', 'audit'), ('group-unassigned', 'audit')}
     possible = set()
     if known['brokers/1/state'] == 'fenced':
         true |= {('broker-down', '1'), ('move-stuck', 'moving')}
@@ -72,6 +72,8 @@ def truth(known, down, controlled):
 
     def group(name):
         true = {tuple(row[:2]): row[2:] for row in known[f'groups/{name}/offsets']}
+        for _, partition, start, end, *_ in known['topics/orders/offsets']:  # The status adds those without a commit.
+            true.setdefault(('orders', partition), ['none', end, str(int(end) - int(start))])
         return lambda text: has_rows(text, 'TOPIC ', true, (2, 3, 4))
 
     def partitions(text):
