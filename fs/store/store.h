@@ -129,4 +129,7 @@ struct store_ops {
 
 struct store {
     const struct store_ops *ops;
+    /* These count how often the embedded store has failed to keep the work of the controller or a broker: because it
+     * has failed for good, and because it was full. Any thread may read them. */
+    _Atomic unsigned failures, shortages;
 };

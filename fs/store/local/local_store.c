@@ -131,12 +131,18 @@ static void fail_for_good(struct local_store *s, const char *cause)
     s->failure = g_strdup_printf("%s; writes are disabled until the next mount", cause);
     g_autofree char *why = g_strdup_printf("%s: %s", s->backend->ops->name, s->failure);
     s->read_only = true;
+    s->base.failures++;
     s->config.failed(s->config.ctx, why);
 }
 
 /* The batch was not committed. A session that could not be ended for want of space is ended later. */
 static void refuse(struct local_store *s, struct work *w, int rc)
 {
+    bool is_internal = w->item->type == ITEM_TXN && w->txn->origin == TXN_INTERNAL;
+    if (is_internal && rc == ZSTORENOSPACE)
+        s->base.shortages++;
+    else if (is_internal)
+        s->base.failures++;
     if (w->item->type == ITEM_SESSION_CLOSE && rc == ZSTORENOSPACE) {
         txn_free(w->txn);
         w->item->next = s->unfinished;
