@@ -21,7 +21,7 @@ enum problem_level {
 };
 extern const char *const problem_level_names[PROBLEM_LEVELS];
 
-enum subject_type { SUBJECT_NONE, SUBJECT_BROKER, SUBJECT_TOPIC, SUBJECT_GROUP };
+enum subject_type { SUBJECT_NONE, SUBJECT_BROKER, SUBJECT_TOPIC, SUBJECT_GROUP, SUBJECT_ENTITY };
 
 struct judging;
 
