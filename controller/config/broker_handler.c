@@ -57,8 +57,12 @@ void broker_handler_apply(struct config_manager *m, const struct config_entity *
         return;
     g_autoptr(GPtrArray) keys = keys_concerned(m->broker, config), before = values_of(m->broker, keys);
     bool unclean = unclean_allowed(m);
-    g_autoptr(GPtrArray) complaints = dynamic_broker_set(m->broker, level, config, !start);
-    manager_complain_all(m, EINVAL, e->path, complaints);
+    g_autoptr(GPtrArray) ignored = dynamic_broker_take(m->broker, level, config);
+    g_autoptr(GPtrArray) conflicts = dynamic_broker_try(m->broker, !start);
+    manager_refuse_all(m, e->path, ignored);
+    manager_complain_all(m, EINVAL, e->path, conflicts);
+    g_free(m->conflict);
+    m->conflict = manager_join_reasons(conflicts);
     if (note_changes(m, e->path, keys, before))
         m->env.broker_changed(m->env.ctx);
     if (!start && !unclean && unclean_allowed(m))

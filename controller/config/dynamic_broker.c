@@ -64,6 +64,11 @@ void dynamic_broker_enforce(struct dynamic_broker *b)
     }
 }
 
+GHashTable *dynamic_broker_declared(const struct dynamic_broker *b, enum broker_level level)
+{
+    return b->levels[level].declared;
+}
+
 struct dynamic_broker *dynamic_broker_copy(const struct dynamic_broker *b)
 {
     struct dynamic_broker *copy = g_memdup2(b, sizeof *b);

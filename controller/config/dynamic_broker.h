@@ -47,6 +47,8 @@ GHashTable *dynamic_broker_level(const struct dynamic_broker *b, enum broker_lev
 void dynamic_broker_declare(struct dynamic_broker *b, enum broker_level level, GHashTable *config);
 /* All that is declared comes in force. */
 void dynamic_broker_enforce(struct dynamic_broker *b);
+/* Returns what a level declares (char* -> char*), borrowed. */
+GHashTable *dynamic_broker_declared(const struct dynamic_broker *b, enum broker_level level);
 /* The same broker once more, to be freed; and with all that is declared in force. */
 struct dynamic_broker *dynamic_broker_copy(const struct dynamic_broker *b);
 struct dynamic_broker *dynamic_broker_as_declared(const struct dynamic_broker *b);
@@ -57,6 +59,10 @@ struct dynamic_broker *dynamic_broker_as_declared(const struct dynamic_broker *b
  * other, or if `running` and a running broker cannot make the change (a thread count may only be halved or
  * doubled). Returns what was left out or refused (char*, never NULL, usually empty). */
 GPtrArray *dynamic_broker_set(struct dynamic_broker *b, enum broker_level level, GHashTable *config, bool running);
+/* The two halves of dynamic_broker_set(). The first declares the values of the level, and returns what it has left
+ * out. The second brings both levels into force, or returns why it cannot. */
+GPtrArray *dynamic_broker_take(struct dynamic_broker *b, enum broker_level level, GHashTable *config);
+GPtrArray *dynamic_broker_try(struct dynamic_broker *b, bool running);
 /* What a running broker answers to one that asks for a new configuration of a level (DynamicBrokerConfig.validate):
  * NULL: it would be taken. Newly allocated. Nothing is changed. */
 char *dynamic_broker_refusal(const struct dynamic_broker *b, enum broker_level level, GHashTable *config);

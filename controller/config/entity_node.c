@@ -68,14 +68,19 @@ bool manager_read(struct config_manager *m, const char *path, GHashTable **ret)
     struct bytes *data = NULL;
     bool good = true;
     int rc = m->env.get(m->env.ctx, znode, &data, NULL);
+    g_hash_table_remove(m->refusals, path);
+    if (data && !g_str_has_prefix(path, "topics/"))
+        g_hash_table_insert(m->last_read, g_strdup(path), bytes_ref(data));
+    else
+        g_hash_table_remove(m->last_read, path);
     if (rc != ZOK || !data || data->len == 0) {
         *ret = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     } else if (!is_object(data, &why)) {
         g_autofree char *what = g_strconcat("treated as an empty configuration: ", why, NULL);
-        manager_complain(m, EINVAL, path, what);
+        manager_refuse(m, path, what);
         *ret = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     } else if (!config_entity_decode(data, ret, &why)) {
-        manager_complain(m, EINVAL, path, why);
+        manager_refuse(m, path, why);
         good = false;
     }
     bytes_unref(data);

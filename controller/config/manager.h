@@ -27,6 +27,9 @@ struct config_manager_env {
     void (*unclean_enabled)(void *ctx, const char *topic);
     /* The broker's own configuration in force changed; at the start: it is not what the file says. */
     void (*broker_changed)(void *ctx);
+    /* A notification has been processed. `path` is its entity, or the notification itself if that was not used. `why`
+     * is NULL if the broker has accepted the config. The function may be NULL. */
+    void (*processed)(void *ctx, const char *path, const char *why);
 };
 
 /* `config`: the static one, borrowed. Allocates only; config_manager_startup() reads. */
@@ -57,6 +60,10 @@ char *config_manager_topic_value(struct config_manager *m, const char *topic, co
 bool config_manager_topic_is_behind(struct config_manager *m, const char *topic);
 /* Adds a copy of the name of each such topic to the set. */
 void config_manager_find_topics_behind(struct config_manager *m, GHashTable *topics);
+/* Does the same for the paths of all other entities, such as brokers/2 and clients/c. */
+void config_manager_find_others_behind(struct config_manager *m, GHashTable *paths);
+/* Returns a text with the entities whose configs this broker has refused and why, or NULL. The caller frees it. */
+char *config_manager_refused(struct config_manager *m);
 /* Quotas in force for a pair; names percent-encoded as under /config/users. Never NULL. */
 char *config_manager_quota(struct config_manager *m, const char *user, const char *client);
 /* leader or follower: the topics with a throttle (names), and one topic's partitions: "0,2", "*", or NULL. */

@@ -22,6 +22,12 @@ struct topic_throttle {
     int64_t czxid; /* as above */
 };
 
+/* Why this broker has refused an entity's config, or some of its keys, when it last read it. */
+struct refusal {
+    int64_t czxid; /* as above; 0 for other entities than topics */
+    char why[];
+};
+
 struct config_manager {
     const struct broker_config *config;
     struct config_manager_env env;
@@ -32,7 +38,11 @@ struct config_manager {
     GHashTable *entities;  /* path of a client, user, pair or ip -> its configuration in force (char* -> char*) */
     struct quota_table *quotas;
     struct notification_listener *listener;
-    bool running; /* start-up is over: changes are events */
+    char *level_paths[N_BROKER_LEVELS]; /* the two broker entities that apply to this broker */
+    GHashTable *last_read;              /* path of an entity that is no topic -> its data (struct bytes) */
+    GHashTable *refusals;               /* path -> struct refusal */
+    char *conflict; /* why what the two broker entities say cannot come into force together, or NULL */
+    bool running;   /* start-up is over: changes are events */
 };
 
 /* ---- entity_node.c; `path` is below /config ---- */
@@ -49,6 +59,17 @@ void manager_complain_all(struct config_manager *m, int err, const char *path, G
 /* A line of `.state/events` if a value in force has changed; NULL is none. Secrets are hidden. */
 void manager_changed(struct config_manager *m, const char *path, const char *key, const struct config_def *def,
         const char *old, const char *now);
+
+/* ---- unapplied.c ---- */
+/* These work like manager_complain(), and also keep the refusal until the entity is read again. */
+void manager_refuse(struct config_manager *m, const char *path, const char *why);
+void manager_refuse_all(struct config_manager *m, const char *path, GPtrArray *reasons);
+/* Returns the first few reasons (char*) as one text, or NULL if there are none. The caller frees it. */
+char *manager_join_reasons(const GPtrArray *reasons);
+/* Returns NULL if this broker uses all that it has last read of the entity. */
+const char *manager_why_refused(struct config_manager *m, const char *path);
+/* Returns whether an entity that is no topic has other values than when this broker last read it. */
+bool manager_is_behind(struct config_manager *m, const char *path);
 
 /* ---- topic_handler.c, broker_handler.c, quota_handler.c ---- */
 /* One entity is read and applied; `start`: the broker starts, so there is nothing old to keep. */

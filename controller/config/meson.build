@@ -7,6 +7,6 @@ libconfig = static_library('kafka_config', config_tables, files(
     'dynamic_broker.c', 'entity.c', 'entity_node.c', 'files.c', 'java_text.c', 'listener_update.c', 'log_level.c',
     'manager.c', 'nearest.c', 'node_name.c', 'notification.c', 'notifications.c', 'quota.c', 'quota_handler.c',
     'reconfiguration.c', 'requirements.c', 'sanitizer.c', 'saved_secret.c', 'throttle.c', 'topic_config.c', 'topic_handler.c',
-    'validate.c', 'value.c', 'views.c'),
+    'unapplied.c', 'validate.c', 'value.c', 'views.c'),
     include_directories: root, dependencies: config_uses)
 config_dep = declare_dependency(link_with: libconfig, dependencies: config_uses)

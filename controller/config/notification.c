@@ -130,9 +130,17 @@ static struct notification *get_notification(const struct notification_listener 
     return n;
 }
 
+static void report_unused(const struct notification_listener *l, const char *path, const char *why)
+{
+    g_autofree char *text = g_strdup_printf("has ignored the stored notification, because %s", why);
+    if (l->env.processed)
+        l->env.processed(l->env.ctx, path, text);
+}
+
 static void complain(const struct notification_listener *l, const char *path, const char *why)
 {
     l->env.error(l->env.ctx, EINVAL, path, "broker %d: notification skipped: %s", l->broker_id, why);
+    report_unused(l, path, why);
 }
 
 /* A notification hides the later ones to which the user gives a lower number. It does so again after each start, until
@@ -146,6 +154,8 @@ static void complain_of_number(const struct notification_listener *l, const char
             " was already processed; %smount again or restart the broker to reload all configs; or write it to "
             "%s/config_change_ without a number, which brokers always apply",
             l->broker_id, l->last_executed, first, parent);
+    g_autofree char *why = g_strdup_printf("number %" G_GINT64_FORMAT " was already processed", l->last_executed);
+    report_unused(l, path, why);
 }
 
 /* `start`: the broker starts, and reads all entities after this. */

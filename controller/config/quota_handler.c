@@ -1,5 +1,4 @@
 /* The handlers of users, clients, their pairs, and ips (UserConfigHandler, ClientIdConfigHandler, IpConfigHandler). */
-#include <errno.h>
 #include "controller/config/manager_core.h"
 
 /* Parsed values; NULL if one is bad and the old ones stay. `lenient`: bad ones are left out. */
@@ -7,6 +6,7 @@ static GHashTable *read_values(struct config_manager *m, const struct config_ent
 {
     g_autoptr(GHashTable) config = NULL;
     g_autoptr(GHashTable) values = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    g_autoptr(GPtrArray) reasons = g_ptr_array_new_with_free_func(g_free);
     GHashTableIter it;
     gpointer key, text;
     if (!manager_read(m, e->path, &config))
@@ -21,11 +21,12 @@ static GHashTable *read_values(struct config_manager *m, const struct config_ent
             g_hash_table_insert(values, g_strdup(key), value);
             continue;
         }
-        manager_complain(m, EINVAL, e->path, why);
+        g_ptr_array_add(reasons, g_steal_pointer(&why));
         if (!lenient)
-            return NULL;
+            break;
     }
-    return g_steal_pointer(&values);
+    manager_refuse_all(m, e->path, reasons);
+    return lenient || reasons->len == 0 ? g_steal_pointer(&values) : NULL;
 }
 
 static const char *value_of(GHashTable *values, const char *key)

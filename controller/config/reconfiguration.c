@@ -271,7 +271,7 @@ static bool accept_change(const struct dynamic_broker *b, bool running, GPtrArra
     return !u.refused;
 }
 
-GPtrArray *dynamic_broker_set(struct dynamic_broker *b, enum broker_level level, GHashTable *config, bool running)
+GPtrArray *dynamic_broker_take(struct dynamic_broker *b, enum broker_level level, GHashTable *config)
 {
     GPtrArray *complaints = g_ptr_array_new_with_free_func(g_free);
     GHashTable *declared = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
@@ -282,8 +282,23 @@ GPtrArray *dynamic_broker_set(struct dynamic_broker *b, enum broker_level level,
         if (accept_value(b, key, value, level == LEVEL_BROKER, complaints))
             g_hash_table_insert(declared, g_strdup(key), g_strdup(value));
     dynamic_broker_declare(b, level, declared);
+    g_ptr_array_sort(complaints, text_compare);
+    return complaints;
+}
+
+GPtrArray *dynamic_broker_try(struct dynamic_broker *b, bool running)
+{
+    GPtrArray *complaints = g_ptr_array_new_with_free_func(g_free);
     if (accept_change(b, running, complaints))
         dynamic_broker_enforce(b);
+    g_ptr_array_sort(complaints, text_compare);
+    return complaints;
+}
+
+GPtrArray *dynamic_broker_set(struct dynamic_broker *b, enum broker_level level, GHashTable *config, bool running)
+{
+    GPtrArray *complaints = dynamic_broker_take(b, level, config);
+    g_ptr_array_extend_and_steal(complaints, dynamic_broker_try(b, running));
     g_ptr_array_sort(complaints, text_compare);
     return complaints;
 }

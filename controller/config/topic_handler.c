@@ -103,11 +103,11 @@ static GHashTable *read_overrides(struct config_manager *m, const char *path, bo
         return lenient ? g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free) : NULL;
     if (!lenient) {
         if (topic_config_parse(&m->env.dialect, config, &overrides, &why) < 0)
-            manager_complain(m, EINVAL, path, why);
+            manager_refuse(m, path, why);
         return overrides;
     }
     reasons = topic_config_parse_lenient(&m->env.dialect, config, &overrides);
-    manager_complain_all(m, EINVAL, path, reasons);
+    manager_refuse_all(m, path, reasons);
     return overrides;
 }
 

@@ -3,6 +3,7 @@
 #include "controller/engine/broker_files.h"
 #include "controller/engine/shutdown.h"
 #include "controller/engine/startup.h"
+#include "fs/tree/work_report.h"
 #include "fs/tree/path.h"
 
 /* ---- the tree ---- */
@@ -13,8 +14,9 @@ struct new_notification {
 };
 
 struct config_change {
-    struct engine_msg msg; /* first */
-    GArray *notifications; /* struct new_notification */
+    struct engine_msg msg;      /* first */
+    GArray *notifications;      /* struct new_notification */
+    struct work_report *report; /* a reference; may be NULL */
 };
 
 static void clear_notification(void *notification)
@@ -25,6 +27,7 @@ static void clear_notification(void *notification)
 static void free_config_change(struct engine_msg *m)
 {
     g_array_unref(((struct config_change *)m)->notifications);
+    work_report_unref(((struct config_change *)m)->report);
     g_free(m);
 }
 
@@ -32,6 +35,7 @@ static void handle_config_change(struct engine *e, struct engine_msg *m)
 {
     const GArray *notifications = ((struct config_change *)m)->notifications;
 
+    e->report = ((struct config_change *)m)->report;
     for (guint i = 0; i < e->brokers->len; i++) {
         struct incarnation *inc = ((struct hosted_broker *)g_ptr_array_index(e->brokers, i))->now;
         for (guint k = 0; inc && inc->configs && k < notifications->len; k++) {
@@ -39,6 +43,7 @@ static void handle_config_change(struct engine *e, struct engine_msg *m)
             config_manager_change_created(inc->configs, n->name, n->sequential);
         }
     }
+    e->report = NULL;
 }
 
 void engine_feed(struct engine *e, const struct commit *commit)
@@ -54,6 +59,7 @@ void engine_feed(struct engine *e, const struct commit *commit)
             m = engine_msg_new(sizeof *m, handle_config_change, free_config_change);
             m->notifications = g_array_new(FALSE, FALSE, sizeof(struct new_notification));
             g_array_set_clear_func(m->notifications, clear_notification);
+            m->report = commit->txn ? work_report_ref(commit->txn->report) : NULL;
         }
         struct new_notification n = {g_strdup(name), c->sequential};
         g_array_append_val(m->notifications, n);

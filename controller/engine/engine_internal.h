@@ -34,13 +34,15 @@ struct engine {
     bool hung;            /* threads were left behind at the end: nothing may be freed */
     pthread_mutex_t lock; /* protects the list of brokers, what is marked so in them, and `watcher` */
     GPtrArray *brokers;   /* struct hosted_broker */
+    GHashTable *unused;   /* a properties file that has no broker with an id -> why; both char*; under `lock` */
     GPtrArray *incs;      /* struct incarnation, all that are not freed */
     GPtrArray *groups;    /* struct start_group */
     struct watcher *watcher;
     uint64_t next_key;
-    gen_t gen;            /* of the message or timer being handled; held */
-    unsigned txns;        /* transactions and questions to the controller under way */
-    GHashTable *removing; /* paths of config changes whose removal is one of them */
+    gen_t gen;                  /* of the message or timer being handled; held */
+    struct work_report *report; /* of the write whose notifications are being processed; may be NULL */
+    unsigned txns;              /* transactions and questions to the controller under way */
+    GHashTable *removing;       /* paths of config changes whose removal is one of them */
     int64_t stop_deadline_ms;
     /* A thread or the session of a former life has ended, so a new one may go on (commands.c). */
     void (*part_ended)(struct hosted_broker *h, gen_t gen);

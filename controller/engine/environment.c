@@ -6,6 +6,7 @@
 #include "controller/engine/registration.h"
 #include "controller/engine/shutdown.h"
 #include "fs/base/clock.h"
+#include "fs/tree/work_report.h"
 
 /* ---- struct broker_env ---- */
 
@@ -301,6 +302,15 @@ static void config_broker_changed(void *ctx)
             disk_worker_set_delay(inc->dirs[i].worker, delay);
 }
 
+static void config_processed(void *ctx, const char *path, const char *why)
+{
+    const struct incarnation *inc = ctx;
+    g_autofree char *part = g_strdup_printf("%d %s", inc->broker->id, path);
+    g_autofree char *text = why ? g_strdup_printf("broker %d %s", inc->broker->id, why) : NULL;
+
+    work_report_note(inc->engine->report, part, text);
+}
+
 static struct config_manager *new_configs(struct incarnation *inc)
 {
     struct config_manager_env env = {.ctx = inc,
@@ -312,7 +322,8 @@ static struct config_manager *new_configs(struct incarnation *inc)
             .event = env_event,
             .error = env_error,
             .unclean_enabled = config_unclean_enabled,
-            .broker_changed = config_broker_changed};
+            .broker_changed = config_broker_changed,
+            .processed = config_processed};
 
     return config_manager_new(inc->config, inc->engine->config.config_change_expiry_ms, &env);
 }

@@ -117,10 +117,13 @@ struct edit {
     struct requester requester;
     uint64_t change; /* from notices_begin_change() */
     gen_t gen;
-    struct bytes *patched; /* the new value, unless the extent is EXTENT_WHOLE */
-    struct bytes *shown;   /* the value in the tree before the latest plan; may be NULL */
-    struct zstat seen;     /* of the node that the latest plan was made from */
-    uint64_t errors_end;   /* the end of `.state/errors` when the command began */
+    struct bytes *patched;                    /* the new value, unless the extent is EXTENT_WHOLE */
+    struct bytes *shown;                      /* the value in the tree before the latest plan; may be NULL */
+    struct zstat seen;                        /* of the node that the latest plan was made from */
+    unsigned store_failures, store_shortages; /* the store's counts before the edit's first change */
+    bool makes_room;                          /* as its transaction does */
+    bool was_dropped;                         /* It has failed although its change is stored. */
+    uint64_t errors_end;                      /* the end of `.state/errors` when the command began */
 };
 
 static inline const char *edit_target(const struct edit *e)

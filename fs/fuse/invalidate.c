@@ -153,6 +153,16 @@ static void renamed(const struct feed *f)
         tell_entry(f, parent, f->edit->new_path);
 }
 
+void notify_failed_edit(struct notifier *n, const struct edit *e)
+{
+    const struct feed f = {.n = n, .m = e->mount, .edit = e, .gen = e->gen};
+    uint64_t parent = e->path ? parent_ino(&f, e->path) : 0;
+    if (!known(&f, parent))
+        return;
+    tell_entry(&f, parent, e->path);
+    tell_inode(&f, 0, parent);
+}
+
 void notify_commit(struct notifier *n, const struct commit *commit)
 {
     struct mount *m = notifier_mount(n);

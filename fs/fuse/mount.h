@@ -20,6 +20,7 @@ struct mount_config {
     GPtrArray *fuse_options; /* strings for -o, already without our own */
     bool read_only, raw;
     bool waits;   /* --wait */
+    bool strict;  /* --wait=strict */
     bool is_live; /* the tree is a running cluster's, so a directory can be unlistable */
     uid_t uid;    /* whose the files are */
     gid_t gid;

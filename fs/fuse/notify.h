@@ -34,6 +34,9 @@ void notifier_allow(struct notifier *n, const GArray *inodes, gen_t gen);
 /* Returns whether `settled` would wait for a notice now. */
 bool notifier_is_behind(struct notifier *n);
 struct mount *notifier_mount(const struct notifier *n);
+/* The kernel keeps a name whose removal has failed. This tells it about one that has gone all the same. */
+struct edit;
+void notify_failed_edit(struct notifier *n, const struct edit *e);
 /* Queues the notices of a commit. Store thread. (invalidate.c) */
 void notify_commit(struct notifier *n, const struct commit *commit);
 

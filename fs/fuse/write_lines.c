@@ -73,7 +73,7 @@ static void answer_append(struct edit *e, int err, enum write_state state)
 static void refused(struct edit *e, int err)
 {
     struct append *a = e->arg;
-    bool first = a->taken == 0;
+    bool first = a->taken == 0 || e->was_dropped; /* If all lines are stored, the writer would not come again. */
     e->handle->refused_line = true;
     staging_truncate(e->handle->staging, first && a->answer == ANSWER_WRITE ? a->before : 0);
     answer_append(e, first ? err : 0, WRITE_REFUSED);

@@ -132,6 +132,7 @@ struct request {
     unsigned recursion;          /* of a removal: how many levels above `path` it began (policy.asks_recursion) */
     uint64_t topic;              /* CONTEXT_RESTORATION: policy.topic_of at the time of the removal */
     unsigned step;               /* how many plans with `more` have succeeded for it */
+    struct work_report *report;  /* for the transactions that plan() commits itself; may be NULL (work_report.h) */
     int64_t arrived_ms;          /* CLOCK_MONOTONIC: when it began to wait for its plan */
 };
 

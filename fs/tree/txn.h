@@ -45,8 +45,9 @@ struct txn {
     /* It removes nothing, but what removes something cannot do without it: it may take from the pages that a full store
      * keeps for removals. */
     bool makes_room;
-    bool refreshes; /* without operations: a polled store first reads everything again */
-    gen_t gen;      /* generation of its cause; the submitter holds it until `done` (settle.h) */
+    bool refreshes;             /* without operations: a polled store first reads everything again */
+    gen_t gen;                  /* generation of its cause; the submitter holds it until `done` (settle.h) */
+    struct work_report *report; /* borrowed until `done`; NULL unless the submitter wants it (work_report.h) */
     /* results */
     int rc;        /* ZOK, the code of the first operation that failed, or the store's error */
     bool in_doubt; /* it has failed, but the ensemble may have committed it */

@@ -229,6 +229,7 @@ static void write_znodes(struct slice *s)
     AUTO_QUERY q;
     mover_begin_query(s->w->mover, s->w->deadline_ms, &q);
     notifications_add(txn, /* encode= */ false);
+    txn->report = s->w->mover->report;
     if (changes->len > 0)
         store_commit_in(s->w->mover->config.store, s->w->mover->gen, txn);
     for (guint i = 0; i < changes->len; i++)

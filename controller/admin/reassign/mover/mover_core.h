@@ -14,8 +14,9 @@ struct mover {
 
     /* Only the holder of the semaphore may use these, and the reconciler's ledger. */
     struct move_write write;
-    gen_t gen;            /* The generation of the throttle's transactions. */
-    GHashTable *failures; /* Maps the path of an entity to the errno that was logged for it. */
+    gen_t gen;                  /* The generation of the throttle's transactions. */
+    struct work_report *report; /* It is given to those transactions while a user sets the rate, and may be NULL. */
+    GHashTable *failures;       /* Maps the path of an entity to the errno that was logged for it. */
 
     pthread_mutex_t lock; /* It protects all fields below, and is never held while waiting for the cluster. */
     pthread_cond_t changed;

@@ -120,10 +120,12 @@ void mover_set_rate(const struct admin *a, struct throttle_rate rate, struct pla
     throttle_set_rate(&m->state, rate);
     pthread_mutex_unlock(&m->lock);
     bool has_moves = g_hash_table_size(m->state.started.moves) > 0;
+    m->report = a->write->request ? a->write->request->report : NULL;
     if (!throttle_ledger_is_empty(m->state.ledger) || (rate.bytes > 0 && has_moves))
         update_running_moves(a, rate, plan);
     else
         mover_foresee_rate(a, rate, plan);
+    m->report = NULL;
 }
 
 /* ---- moves that start ---- */
