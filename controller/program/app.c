@@ -208,6 +208,7 @@ static int open_mount(struct app *a, char **why)
             .read_only = !a->source.can.writable,
             .raw = o->raw,
             .waits = o->wait,
+            .strict = o->strict,
             .is_live = a->source.can.live,
             .uid = o->uid,
             .gid = o->gid,
