@@ -130,7 +130,8 @@ static bool state_shows_use(const struct check *c, const struct check_log *log, 
 }
 
 /* Returns what the log is left over from, or NULL if it may be a current replica. Only KRaft's topic ids are trusted:
- * in ZooKeeper an old tool can replace the id of a live topic, which topic-id-changed reports. */
+ * in ZooKeeper an old tool can replace the id of a live topic, which topic-id-changed reports. There the ids
+ * only tell what a leftover comes from. */
 static const char *find_origin(const struct check *c, const struct held_log *h, const struct topic_reading *t)
 {
     static const char same_name[] = "a deleted topic of the same name";
@@ -146,7 +147,11 @@ static const char *find_origin(const struct check *c, const struct held_log *h, 
         return lists_partitions && !state_shows_use(c, h->log, NULL) ? same_name : NULL;
     if (h->broker < 0 || p->replicas->n == 0 || broker_ids_contain(p->replicas, h->broker))
         return NULL;
-    return state_shows_use(c, h->log, &h->broker) ? NULL : "a replica that was moved away";
+    if (state_shows_use(c, h->log, &h->broker))
+        return NULL;
+    if (!*h->log->topic_id || !*t->assignment->topic_id)
+        return "a replica that was moved away, or from a deleted topic of the same name";
+    return topic_ids_differ(h->log->topic_id, t->assignment->topic_id) ? same_name : "a replica that was moved away";
 }
 
 static bool is_no_replica(struct look *l)
@@ -237,6 +242,35 @@ static void check_local_log_dirs(struct check *c, GHashTable *topics)
     }
 }
 
+/* ---- failed removals ---- */
+
+static bool always(struct look *l)
+{
+    return true;
+}
+
+static const struct rule removals[] = {
+        {"log-dir-undeleted", CHECK_NOTE, COST_NOTHING, always,
+                "broker {broker} has failed to remove {dir}; it still uses disk space ({reason})",
+                .cures = {"# its replica was deleted. Repair the cause, and then restart the broker or remove it\n"
+                          "# rm -r --one-file-system {dir}\n"}},
+};
+
+static void check_removals(struct check *c)
+{
+    for (guint i = 0; i < c->survey->undeleted->len; i++) {
+        const struct undeleted_log *log = &g_array_index(c->survey->undeleted, struct undeleted_log, i);
+        g_autofree char *path = g_strdup_printf("/brokers/ids/%d", log->broker);
+        struct look l;
+        look_init(&l, c, path, log);
+        fact(&l, "broker", "%d", log->broker);
+        fact(&l, "dir", "%s", log->path);
+        phrase(&l, "reason", log->why);
+        LOOK_AT(&l, removals);
+        look_clear(&l);
+    }
+}
+
 /* ---- metadata caches ---- */
 
 static bool is_only_cached(struct look *l)
@@ -310,5 +344,6 @@ void check_leftovers(struct check *c)
         for (guint i = 0; i < broker->log_dirs->len; i++)
             check_log_dir(c, broker->id, broker->log_dirs->pdata[i], topics);
     }
+    check_removals(c);
     check_caches(c, topics);
 }

@@ -154,6 +154,7 @@ struct survey *survey_new(void)
 {
     struct survey *s = g_new0(struct survey, 1);
     s->brokers = g_ptr_array_new_with_free_func(free_broker);
+    s->undeleted = g_array_new(FALSE, FALSE, sizeof(struct undeleted_log));
     s->unseen = g_ptr_array_new_with_free_func(g_free);
     s->named = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     s->replicas = g_hash_table_new_full(hash_partition, is_same_partition, free_replicas, NULL);
@@ -168,6 +169,7 @@ void survey_free(struct survey *s)
     g_string_chunk_free(s->names);
     g_clear_pointer(&s->later, mirror_free);
     g_ptr_array_unref(s->brokers);
+    g_array_unref(s->undeleted);
     g_ptr_array_unref(s->unseen);
     g_clear_pointer(&s->assignments, g_hash_table_unref);
     g_hash_table_unref(s->named);
@@ -250,5 +252,7 @@ char *survey_holdings(const struct survey *s)
                 g_string_append_c(g_string_append(out, g_array_index(logs, struct check_log, i).name), '/');
         }
     }
+    for (guint i = 0; i < s->undeleted->len; i++)
+        g_string_append(out, g_array_index(s->undeleted, struct undeleted_log, i).path);
     return g_string_free(out, FALSE);
 }

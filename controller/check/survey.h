@@ -43,8 +43,15 @@ struct named_topic {
     const char *doubt; /* why the responses prove nothing, or NULL; the string is never freed */
 };
 
+/* A `-delete` directory that a hosted broker has failed to remove. */
+struct undeleted_log {
+    int32_t broker;
+    const char *path, *why; /* The path is in the survey's `names`, and the reason is never freed. */
+};
+
 struct survey {
     GPtrArray *brokers;      /* struct surveyed_broker */
+    GArray *undeleted;       /* struct undeleted_log */
     GPtrArray *unseen;       /* char*: what could not be read, with the reason, for "not checked" */
     const char *failure;     /* the entry of `unseen` for a hosted log dir that should have been readable, or NULL */
     GHashTable *assignments; /* from survey_assignments(); NULL if the tree cannot have changed */

@@ -52,6 +52,13 @@ static void warn(void *arg, const char *entry, const char *why)
     w->config.warn(w->config.ctx, w->config.path, entry, why);
 }
 
+static void undeleted(void *arg, const char *entry, const char *why, bool is_fatal)
+{
+    struct disk_worker *w = arg;
+
+    w->config.undeleted(w->config.ctx, w->config.dir, entry, why, is_fatal);
+}
+
 /* True: this step has failed, and the job with it. `refusal`: the error that speaks against the broker; after any other
  * one the log dir goes offline. Takes `why` over. */
 static bool has_failed(struct disk_job *job, int r, int refusal, char *why)
@@ -128,7 +135,8 @@ static void do_take(struct disk_worker *w, struct disk_job *job)
     if (job->cluster_id)
         set_errno(w, job, meta_properties_write(w->dir, job->broker_id, job->cluster_id), "meta.properties");
     /* without a delay, directories that an earlier run has not finished deleting are gone before the broker runs */
-    w->next_doomed_ms = log_remove_doomed(w->dir, monotonic_ms(), warn, w);
+    w->next_doomed_ms = log_remove_doomed(w->dir, monotonic_ms(), undeleted, w);
+    log_check_doomed(w->dir, undeleted, w); /* The delay begins anew, and must not hide an earlier failure. */
 }
 
 static void say_aside(struct disk_worker *w, enum disk_work work, const struct log_task *t)
@@ -277,7 +285,7 @@ static void *run(void *arg)
         } else if (queue_ended(w->queue)) {
             break;
         } else if (w->dir) {
-            w->next_doomed_ms = log_remove_doomed(w->dir, monotonic_ms(), warn, w);
+            w->next_doomed_ms = log_remove_doomed(w->dir, monotonic_ms(), undeleted, w);
         }
     }
     if (w->watch >= 0)

@@ -55,6 +55,8 @@ struct disk_worker_config {
     void (*done)(void *ctx, struct disk_job *job); /* the job is the callee's again */
     /* Something is odd on the disk; `entry` is its name in the log dir. On the worker's thread. */
     void (*warn)(void *ctx, const char *path, const char *entry, const char *why);
+    /* See removal_failure in log_dir.h. On the worker's thread. */
+    void (*undeleted)(void *ctx, int dir, const char *entry, const char *why, bool is_fatal);
     /* Last call: the thread ends, the lock is released. */
     void (*ended)(void *ctx, int dir, struct disk_worker *w);
 };

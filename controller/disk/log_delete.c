@@ -134,6 +134,12 @@ int64_t log_due_ms(int64_t now_ms, int64_t delay_ms)
     return delay_ms > INT64_MAX - now_ms ? INT64_MAX : now_ms + delay_ms;
 }
 
+/* Other errors of a removal concern only the one directory. */
+static bool removal_error_is_fatal(int err)
+{
+    return err == -EIO || err == -EROFS || err == -ENODEV || err == -ENXIO;
+}
+
 /* Renames and removes; after a failure the directory has its own name again. */
 static int delete_checked(struct log_dir *d, const struct log_task *task, const char *name, int fd, int64_t now_ms,
         int64_t delay_ms, bool *ret_fatal)
@@ -159,7 +165,7 @@ static int delete_checked(struct log_dir *d, const struct log_task *task, const 
     }
     r = remove_renamed(d, deleted, fd);
     if (r < 0) {
-        *ret_fatal = r == -EIO || r == -EROFS || r == -ENODEV || r == -ENXIO;
+        *ret_fatal = removal_error_is_fatal(r);
         (void)renameat2(d->fd, deleted, d->fd, name, RENAME_NOREPLACE);
     }
     return r;
@@ -241,9 +247,13 @@ int log_delete(struct log_dir *d, struct log_task *task, int64_t now_ms, int64_t
     return r;
 }
 
+static const char *removal_error_text(int err)
+{
+    return err == -EXDEV ? "something is mounted in it" : g_strerror(-err);
+}
+
 /* Its deletion was answered long ago. What cannot be removed now is reported, and removed at the next start. */
-static void remove_doomed(struct log_dir *d, const struct doomed_log *doomed,
-        void (*warn)(void *arg, const char *entry, const char *why), void *arg)
+static void remove_doomed(struct log_dir *d, const struct doomed_log *doomed, removal_failure *failed, void *arg)
 {
     int fd = log_dir_open_child(d->fd, doomed->name);
     int r = fd < 0 ? fd : check_tree(fd, 0);
@@ -252,13 +262,27 @@ static void remove_doomed(struct log_dir *d, const struct doomed_log *doomed,
         r = remove_renamed(d, doomed->name, fd);
     if (fd >= 0)
         close(fd);
+    bool is_fatal = fd < 0 ? fd == -EXDEV || log_dir_error_is_fatal(fd) : removal_error_is_fatal(r);
     if (r < 0 && r != -ENOENT)
-        warn(arg, doomed->name, g_strerror(-r));
+        failed(arg, doomed->name, removal_error_text(r), is_fatal);
     log_dir_alive(d);
 }
 
-int64_t log_remove_doomed(
-        struct log_dir *d, int64_t now_ms, void (*warn)(void *arg, const char *entry, const char *why), void *arg)
+void log_check_doomed(struct log_dir *d, removal_failure *failed, void *arg)
+{
+    for (guint i = 0; i < d->doomed->len; i++) {
+        const char *name = g_array_index(d->doomed, struct doomed_log, i).name;
+        int fd = log_dir_open_child(d->fd, name);
+        int r = fd < 0 ? fd : check_tree(fd, 0);
+        if (fd >= 0)
+            close(fd);
+        if (r < 0 && r != -ENOENT)
+            failed(arg, name, removal_error_text(r), /* is_fatal= */ false);
+        log_dir_alive(d);
+    }
+}
+
+int64_t log_remove_doomed(struct log_dir *d, int64_t now_ms, removal_failure *failed, void *arg)
 {
     struct doomed_log *all = (struct doomed_log *)(void *)d->doomed->data;
     int64_t next = -1;
@@ -270,7 +294,7 @@ int64_t log_remove_doomed(
             all[kept++] = all[i];
             continue;
         }
-        remove_doomed(d, &all[i], warn, arg);
+        remove_doomed(d, &all[i], failed, arg);
         g_free(all[i].name);
     }
     if (kept < d->doomed->len)

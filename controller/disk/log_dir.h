@@ -101,10 +101,14 @@ int log_set_aside(struct log_dir *d, const char *name, const char *topic, int32_
 int log_delete(struct log_dir *d, struct log_task *task, int64_t now_ms, int64_t delay_ms, bool *ret_fatal);
 /* When something that is doomed now is due. A delay may be as long as a number can be. */
 int64_t log_due_ms(int64_t now_ms, int64_t delay_ms);
+/* A `-delete` directory cannot be removed. `why` is a static text. `is_fatal` is as for log_delete(). */
+typedef void removal_failure(void *arg, const char *entry, const char *why, bool is_fatal);
 /* Removes the doomed directories that are due; returns when the next one is (monotonic ms), -1: none. What cannot be
  * removed is said, and left for the next start. */
-int64_t log_remove_doomed(
-        struct log_dir *d, int64_t now_ms, void (*warn)(void *arg, const char *entry, const char *why), void *arg);
+int64_t log_remove_doomed(struct log_dir *d, int64_t now_ms, removal_failure *failed, void *arg);
+/* Reports the doomed directories whose removal is bound to fail, such as those with a mount point. It changes nothing.
+ */
+void log_check_doomed(struct log_dir *d, removal_failure *failed, void *arg);
 
 /* ---- checkpoint.c ---- */
 /* Takes the lines of these logs (a set of char * "topic partition") out of Kafka's offset checkpoint files. The others

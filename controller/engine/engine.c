@@ -275,6 +275,7 @@ struct brokers_port engine_port(struct engine *e)
             .start = commands_start,
             .kill = commands_kill,
             .inspect = engine_inspect,
+            .unused_file = hosted_unused_file,
             .command = engine_command,
             .default_int = hosted_default_int,
             .file_value = hosted_file_value,
@@ -300,6 +301,7 @@ struct engine *engine_new(const struct engine_config *config)
     controller_thread_connect(config->controller,
             &(struct broker_link){
                     .ctx = e, .request = commands_request, .respond = commands_respond, .fault = hosted_find_fault});
+    e->unused = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     e->removing = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     return e;
 }
@@ -351,6 +353,7 @@ void engine_free(struct engine *e)
     g_ptr_array_unref(e->incs);
     g_ptr_array_unref(e->groups);
     g_hash_table_unref(e->removing);
+    g_hash_table_unref(e->unused);
     queue_free(e->queue);
     pthread_mutex_destroy(&e->lock);
     known_brokers_free(e->config.known);

@@ -1,4 +1,6 @@
 #include "controller/engine/hosted_broker.h"
+#include "fs/base/relocation.h"
+#include "fs/base/text.h"
 
 struct hosted_broker *hosted_new(struct engine *e, int32_t id, const char *file)
 {
@@ -9,6 +11,7 @@ struct hosted_broker *hosted_new(struct engine *e, int32_t id, const char *file)
     h->file = g_strdup(file);
     h->starters = g_array_new(FALSE, FALSE, sizeof(struct waiter));
     h->mourners = g_array_new(FALSE, FALSE, sizeof(struct waiter));
+    h->undeleted = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     pthread_mutex_lock(&e->lock);
     g_ptr_array_add(e->brokers, h);
     pthread_mutex_unlock(&e->lock);
@@ -23,6 +26,7 @@ void hosted_free(struct hosted_broker *h)
     g_clear_pointer(&h->log_dirs, g_ptr_array_unref);
     g_array_unref(h->starters);
     g_array_unref(h->mourners);
+    g_hash_table_unref(h->undeleted);
     g_free(h->file);
     g_free(h->why);
     g_free(h->fault);
@@ -86,10 +90,19 @@ void hosted_fail(struct hosted_broker *h, int err, char *why)
     g_free(h->why);
     h->why = why;
     h->state = HOSTED_FAILED;
+    if (h->id < 0)
+        hosted_note_unused_file(h->engine, h->file, why);
     if (!h->fault) /* a log dir that failed before is the cause */
         hosted_set_fault(h, why);
     journal_event(h->engine->config.events, "%s failed: %s", name, why);
     journal_error(h->engine->config.errors, err, path, "%s is not running: %s", name, why);
+}
+
+void hosted_note_unused_file(struct engine *e, const char *file, const char *why)
+{
+    pthread_mutex_lock(&e->lock);
+    g_hash_table_insert(e->unused, g_strdup(file), g_strdup(why));
+    pthread_mutex_unlock(&e->lock);
 }
 
 static GHashTable *copy_values(GHashTable *values)
@@ -115,6 +128,7 @@ void hosted_set_config(struct hosted_broker *h, struct broker_config *config)
     g_free(h->file);
     h->file = g_strdup(config->file);
     pthread_mutex_lock(&h->engine->lock);
+    g_hash_table_remove(h->engine->unused, h->file);
     old = h->defaults;
     h->defaults = defaults;
     pthread_mutex_unlock(&h->engine->lock);
@@ -181,4 +195,20 @@ char *hosted_find_fault(void *engine, int32_t id)
     char *fault = h ? g_strdup(h->fault) : NULL;
     pthread_mutex_unlock(&e->lock);
     return fault;
+}
+
+char *hosted_unused_file(void *engine)
+{
+    struct engine *e = engine;
+
+    pthread_mutex_lock(&e->lock);
+    g_autoptr(GHashTable) unused = copy_values(e->unused);
+    pthread_mutex_unlock(&e->lock);
+    g_autoptr(GPtrArray) files = text_sorted_keys(unused);
+    for (guint i = 0; i < files->len; i++) {
+        g_autofree char *file = relocated_path(files->pdata[i]);
+        if (g_file_test(file, G_FILE_TEST_EXISTS))
+            return g_strdup_printf("%s: %s", file, (char *)g_hash_table_lookup(unused, files->pdata[i]));
+    }
+    return NULL;
 }

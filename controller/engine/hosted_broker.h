@@ -19,6 +19,7 @@ struct hosted_broker {
     bool replication_paused;      /* `.state/brokers/B/replication`; outlasts a restart of the broker */
     GArray *starters;             /* struct waiter: for the start under way */
     GArray *mourners;             /* struct waiter: a kill that came while it was dying by itself */
+    GHashTable *undeleted;        /* as in struct hosted_view; outlasts a restart of the broker */
     /* protected by engine->lock */
     GHashTable *defaults; /* values of the file as last read */
     char *fault;          /* see hosted_find_fault() */
@@ -35,6 +36,8 @@ const char *hosted_state_name(enum hosted_state state);
 void hosted_set_fault(struct hosted_broker *h, const char *why);
 /* HOSTED_FAILED, said in `.state/errors` too; takes `why` over. */
 void hosted_fail(struct hosted_broker *h, int err, char *why);
+/* Notes why a properties file has no broker with an id. That holds until a broker starts with it. */
+void hosted_note_unused_file(struct engine *e, const char *file, const char *why);
 /* Takes a config over: as last read. */
 void hosted_set_config(struct hosted_broker *h, struct broker_config *config);
 
@@ -51,6 +54,8 @@ void waiters_answer(GArray **list, int err);
 /* broker_link.fault: why a broker does not run, or which log dirs of it have failed, in words; NULL: nothing is known.
  * Newly allocated. */
 char *hosted_find_fault(void *engine, int32_t id);
+/* brokers_port.unused_file */
+char *hosted_unused_file(void *engine);
 /* brokers_port.file_value and default_int, from the files as last read. */
 char *hosted_file_value(void *engine, int32_t id, const char *key);
 int64_t hosted_default_int(void *engine, const char *key, int64_t fallback);

@@ -36,6 +36,7 @@ struct incarnation {
     int64_t session, epoch;
     struct broker_endpoint *endpoints; /* as registered */
     size_t n_endpoints;
+    bool has_old_registration;     /* the store has refused the last change of the endpoints */
     char *listeners;               /* where it listens, as configured; NULL: nowhere so far */
     struct broker_endpoint *ports; /* and in fact */
     size_t n_ports;

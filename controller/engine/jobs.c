@@ -69,6 +69,41 @@ static void worker_warn(void *ctx, const char *path, const char *entry, const ch
     journal_error(inc->engine->config.errors, 0, full, "%s", why);
 }
 
+struct undeleted {
+    struct engine_msg msg;   /* first */
+    struct incarnation *inc; /* It lasts until the worker's end, which is a later message. */
+    int dir;
+    const char *cause; /* static */
+    bool is_fatal;
+    char entry[NAME_MAX + 1];
+};
+
+static void handle_undeleted(struct engine *e, struct engine_msg *m)
+{
+    const struct undeleted *u = (struct undeleted *)m;
+    struct incarnation *inc = u->inc;
+    g_autofree char *path = g_strdup_printf("%s/%s", inc->dirs[u->dir].path, u->entry);
+    g_autofree char *why = g_strdup_printf("%s: %s", path, u->cause);
+
+    g_hash_table_insert(inc->broker->undeleted, g_strdup(path), (char *)u->cause);
+    journal_error(e->config.errors, 0, path, "broker %d cannot remove this directory: %s", inc->broker->id, u->cause);
+    if (u->is_fatal && !inc->dead && inc->core)
+        broker_dir_failed(inc->core, u->dir, why, m->item.gen);
+    let_go_if_failed(inc, u->dir, m->item.gen);
+}
+
+static void worker_undeleted(void *ctx, int dir, const char *entry, const char *why, bool is_fatal)
+{
+    struct undeleted *u = engine_msg_new(sizeof *u, handle_undeleted, NULL);
+
+    u->inc = ctx;
+    u->dir = dir;
+    u->cause = why;
+    u->is_fatal = is_fatal;
+    g_strlcpy(u->entry, entry, sizeof u->entry);
+    engine_post_now(u->inc->engine, &u->msg);
+}
+
 struct worker_end {
     struct engine_msg msg; /* first */
     struct incarnation *inc;
@@ -114,6 +149,7 @@ int inc_start_worker(struct incarnation *inc, int dir)
             .ctx = inc,
             .done = worker_done,
             .warn = worker_warn,
+            .undeleted = worker_undeleted,
             .ended = worker_ended};
 
     return disk_worker_new(&config, &d->worker);

@@ -159,6 +159,7 @@ static void update_done(struct engine_txn *t)
     struct incarnation *inc = t->arg;
     const struct txn *txn = t->txn;
 
+    inc->has_old_registration = txn->rc != ZOK;
     if (txn->rc != ZOK) {
         journal_error(t->engine->config.errors, zerr_errno(txn->rc), txn->ops[0].path,
                 "cannot register the new listeners: %s; retrying at the broker's next configuration change",

@@ -23,6 +23,18 @@ struct inspection {
     sem_t done;
 };
 
+/* Returns NULL if the broker can serve. The caller frees the text. */
+static char *why_unreachable(const struct incarnation *inc)
+{
+    for (size_t i = 0; i < inc->n_dirs; i++)
+        if (inc->dirs[i].silent && inc->dirs[i].online)
+            return g_strdup_printf("the disk of %s hangs", inc->dirs[i].path);
+    for (size_t i = 0; inc->engine->config.clients.listens && i < inc->n_ports; i++)
+        if (inc->ports[i].port == 0)
+            return g_strdup_printf("its listener %s has no port; restart it", inc->ports[i].listener);
+    return inc->has_old_registration ? g_strdup("it could not register its new listeners; restart it") : NULL;
+}
+
 static void inspect_one(struct inspection *i, const struct hosted_broker *h)
 {
     const struct incarnation *inc = h->now;
@@ -30,10 +42,13 @@ static void inspect_one(struct inspection *i, const struct hosted_broker *h)
             .state = hosted_state_name(h->state),
             .failure = h->state == HOSTED_FAILED ? h->why : NULL,
             .log_dirs = h->log_dirs,
+            .undeleted = h->undeleted,
             .replication_paused = h->replication_paused};
     g_autofree bool *online = inc ? g_new(bool, inc->n_dirs) : NULL;
+    g_autofree char *unreachable = inc && h->state == HOSTED_RUNNING ? why_unreachable(inc) : NULL;
 
     if (inc) {
+        view.why_unreachable = unreachable;
         view.now =
                 (struct running_broker){inc->core, inc->configs, inc->paths, inc->n_dirs, h->engine->config.full_logs};
         view.endpoint = h->state == HOSTED_RUNNING && inc->n_endpoints > 0 ? &inc->endpoints[0] : NULL;

@@ -74,6 +74,12 @@ void judge_broker_down(struct judging *j)
     }
 }
 
+void judge_broker_file_unused(struct judging *j)
+{
+    if (j->snapshot->unused_file)
+        add_problem(j, NULL, j->snapshot->unused_file);
+}
+
 /* The leader's own timestamp is its current time. */
 void judge_voter_absent(struct judging *j)
 {
@@ -118,6 +124,19 @@ void judge_certificate_expiring(struct judging *j)
         else
             add_problem(j, id, detail);
     }
+}
+
+void judge_config_refused(struct judging *j)
+{
+    WIRE_FOREACH (b, j->snapshot->brokers)
+        if (b->refused)
+            add_for_node(j, b->id, b->refused);
+}
+
+void judge_entity_pending(struct judging *j)
+{
+    WIRE_FOREACH (path, j->snapshot->pending_entities)
+        add_problem(j, *path, "brokers apply it when they are notified");
 }
 
 void judge_metadata(struct judging *j)

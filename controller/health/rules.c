@@ -23,6 +23,8 @@ const struct health_rule health_rules[] = {
 
     {"broker-down", PROBLEM_WARNING, SUBJECT_BROKER, judge_broker_down, ABOUT_BROKERS,
         "broker", "is down", "are down", .file = ".state/views/partitions"},
+    {"broker-file-unused", PROBLEM_WARNING, SUBJECT_NONE, judge_broker_file_unused, 0,
+        .one = "a properties file has no broker", .file = ALL_PROBLEMS},
     {"partition-under-replicated", PROBLEM_WARNING, SUBJECT_TOPIC, judge_partition_under_replicated, ABOUT_ISR,
         "partition", "is under-replicated", "are under-replicated", ".state/partitions/under_replicated",
         .counts = true},
@@ -36,6 +38,8 @@ const struct health_rule health_rules[] = {
         "replica", "has no directory", "have no directory", ALL_PROBLEMS, .counts = true},
     {"metadata", PROBLEM_WARNING, SUBJECT_NONE, judge_metadata, ABOUT_HOSTED_LOGS,
         .one = "the metadata has errors or leftovers", .file = ".state/check"},
+    {"config-refused", PROBLEM_WARNING, SUBJECT_BROKER, judge_config_refused, 0,
+        "broker", "has refused a config", "have refused configs", .file = ALL_PROBLEMS},
     {"deletion-stuck", PROBLEM_WARNING, SUBJECT_TOPIC, judge_deletion_stuck, ABOUT_DELETIONS,
         "topic deletion", "is stuck", "are stuck", ALL_PROBLEMS, .counts = true},
     {"move-stuck", PROBLEM_WARNING, SUBJECT_TOPIC, judge_move_stuck, ABOUT_MOVES,
@@ -60,6 +64,8 @@ const struct health_rule health_rules[] = {
 
     {"config-pending", PROBLEM_NOTE, SUBJECT_TOPIC, judge_config_pending, 0,
         "topic", "has a PENDING config", "have PENDING configs", .file = ALL_PROBLEMS},
+    {"config-pending", PROBLEM_NOTE, SUBJECT_ENTITY, judge_entity_pending, 0,
+        "config", "is PENDING", "are PENDING", .file = ALL_PROBLEMS},
     {"deletion-paused", PROBLEM_NOTE, SUBJECT_TOPIC, judge_deletion_paused, 0,
         "topic deletion", "is paused", "are paused", ALL_PROBLEMS, .counts = true},
     {"offsets-topic-one-replica", PROBLEM_NOTE, SUBJECT_TOPIC, judge_offsets_topic_one_replica, 0,

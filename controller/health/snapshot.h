@@ -40,6 +40,7 @@ struct broker_health {
     bool is_down, is_hosted, deletion_paused;
     const char *failure; /* why it does not respond although it is listed, or why a hosted one has failed; or NULL */
     const char *offline_dir; /* the first one, or NULL */
+    const char *refused;     /* the configs that a hosted broker has refused, with the reasons; or NULL */
     int64_t leaders, replicas;
     int64_t rates[2]; /* its replication rates as a leader and as a follower */
     /* These describe its fullest disk. */
@@ -117,7 +118,9 @@ struct snapshot {
 
     /* The rest is for a hosted cluster. */
     const char *store_failure;                  /* why its store cannot keep a change, or NULL */
+    const char *unused_file;                    /* a broker file that has no broker, with the reason; or NULL */
     topic_names pending_configs;                /* the topics whose overrides a broker has not applied */
+    WIRE_ARRAY(const char *) pending_entities;  /* the same for brokers and quotas, as paths below /config; sorted */
     WIRE_ARRAY(struct missing_replica) missing; /* sorted by topic */
     int64_t metadata_faults;                    /* the errors and leftovers of `.state/check` */
     const char *first_metadata_fault;

@@ -30,6 +30,9 @@ struct hosted_view {
     GPtrArray *log_dirs;       /* char *: those of its properties file, as last read; never changed, and may be NULL */
     struct running_broker now; /* all zero while it is stopped; `core` is NULL until it has started */
     const bool *online;        /* for each of its log dirs */
+    /* The path of each `-delete` directory that it has failed to remove -> a static reason. It may have gone since. */
+    GHashTable *undeleted;
+    const char *why_unreachable; /* why it cannot serve although it runs, or NULL */
 };
 
 enum broker_command {
@@ -62,6 +65,9 @@ struct brokers_port {
     int64_t (*default_int)(void *ctx, const char *key, int64_t fallback);
     /* What the properties file of broker `id`, as last read, says for a key. Newly allocated; NULL: nothing. */
     char *(*file_value)(void *ctx, int32_t id, const char *key);
+    /* Blocks. Returns why a properties file has no broker that `inspect` could show, to be freed; or NULL if all
+     * have one. Hosted only. */
+    char *(*unused_file)(void *ctx);
     /* Blocks. Adds what broker `id` uses for `keys` (ended by NULL), and what its properties file sets of them, to two
      * tables (char* -> char*). 0, or an errno with a reason; ETIMEDOUT: the broker is unreachable now. */
     int (*describe)(
@@ -88,6 +94,7 @@ struct clients_port {
     void (*close)(void *ctx, int32_t id);
     /* The metadata cache of a broker has been updated. */
     void (*updated)(void *ctx);
+    bool listens; /* false with -o listen=none */
 };
 
 /* The controller (controller/engine/controller_thread.h). */

@@ -20,7 +20,8 @@ static void note_hosted(void *health_reading, const struct hosted_view *view)
         b = add_broker(r->snapshot, view->id);
     b->is_hosted = b->caps_min_isr = true;
     b->state = view->state;
-    b->failure = view->failure ? query_format(r->query, "%s", view->failure) : NULL;
+    const char *failure = view->failure ? view->failure : view->why_unreachable;
+    b->failure = failure ? query_format(r->query, "%s", failure) : NULL;
     b->is_down = strcmp(view->state, "running") != 0;
     b->deletion_paused = view->deletion_paused;
     if (!b->is_down && !lookup_is_registered(r->query->tree, view->id)) {

@@ -1,6 +1,7 @@
 /* Reads what only a hosted cluster has for a snapshot: pending configs, the replicas' directories, `.state/check`. */
 #include <errno.h>
 #include <string.h>
+#include "controller/config/manager.h"
 #include "controller/readers/settings.h"
 #include "controller/state/health_reading.h"
 #include "controller/state/hosted_survey.h"
@@ -12,6 +13,38 @@
 enum { SETTLE_SECONDS = 3 };
 
 /* ---- configs ---- */
+
+struct config_reading {
+    struct health_reading *health;
+    GHashTable *pending; /* the set of the entities' paths */
+};
+
+/* This runs on the brokers' thread, while the query's thread waits. */
+static void note_configs(void *config_reading, const struct hosted_view *view)
+{
+    const struct config_reading *r = config_reading;
+    struct broker_health *b = snapshot_broker(r->health->snapshot, view->id);
+    if (!b || !view->now.configs)
+        return;
+    g_autofree char *refused = config_manager_refused(view->now.configs);
+    if (refused)
+        b->refused = query_format(r->health->query, "%s", refused);
+    config_manager_find_others_behind(view->now.configs, r->pending);
+}
+
+static void read_broker_configs(struct health_reading *r)
+{
+    struct query *q = r->query;
+    const struct brokers_port *brokers = q->readers->config.brokers;
+    g_autofree char *unused_file = brokers->unused_file(brokers->ctx);
+    if (unused_file)
+        r->snapshot->unused_file = query_format(q, "%s", unused_file);
+    g_autoptr(GHashTable) pending = text_set_new();
+    brokers->inspect(brokers->ctx, -1, note_configs, &(struct config_reading){r, pending});
+    g_autoptr(GPtrArray) paths = text_sorted_keys(pending);
+    for (guint i = 0; i < paths->len; i++)
+        *wire_add(q->memory, r->snapshot->pending_entities) = query_format(q, "%s", (char *)paths->pdata[i]);
+}
 
 static void read_pending_configs(struct health_reading *r)
 {
@@ -98,16 +131,27 @@ static bool repeats_broker_down(const struct snapshot *s, const struct finding *
     return true;
 }
 
+/* These are no errors to the check, but the hosted controller cannot use what they name. */
+static bool is_unusable(const struct finding *f)
+{
+    static const char *const rules[] = {
+            "topic-replicas-empty", "topic-replicas-repeated", "state-leader-epoch-max", "reassign-unreadable", NULL};
+    if (strcmp(f->rule, "state-partitions-missing") != 0)
+        return g_strv_contains(rules, f->rule);
+    g_autofree char *topic = path_component(f->path, 2);
+    return topic_name_why_bad(topic) != NULL;
+}
+
 static void count_faults(const struct health_reading *r, const struct survey *survey, struct counted_faults *counted)
 {
     static const char *const leftovers[] = {"log-dir-leftover", "log-dir-stray", "topic-cache-leftover",
-            "topic-config-orphan", "delete-marker-left", NULL};
+            "topic-config-orphan", "delete-marker-left", "log-dir-undeleted", NULL};
     struct check_report *report = check_with_survey(r->file, survey);
     counted->count = 0;
     g_clear_pointer(&counted->first, g_free);
     for (guint i = 0; i < report->findings->len; i++) {
         const struct finding *f = report->findings->pdata[i];
-        if (f->level != CHECK_ERROR && !g_strv_contains(leftovers, f->rule))
+        if (f->level != CHECK_ERROR && !g_strv_contains(leftovers, f->rule) && !is_unusable(f))
             continue;
         if (repeats_broker_down(r->snapshot, f))
             continue;
@@ -178,6 +222,8 @@ void read_hosted_for_health(struct health_reading *r)
     struct snapshot *s = r->snapshot;
     struct inventory now;
     read_pending_configs(r);
+    if (!r->file->topic)
+        read_broker_configs(r);
     if (s->topics.whole || has_unmeasured_replica(s))
         read_disks_and_check(r, &s->topics, INT64_MAX);
     if (s->missing.n == 0 && s->metadata_faults == 0)

@@ -150,7 +150,8 @@ source_has() {
     printf '%s -\n' cluster-unreachable no-controller broker-{unreachable,down} log-dir-offline \
         partition-{offline,under-min-isr,under-replicated} voter-absent disk-full certificate-expiring replica-missing \
         metadata deletion-{stuck,paused} move-stuck throttle-unused group-{overrun,behind,stopped} transaction-open \
-        config-pending offsets-topic-one-replica store-failed group-{unassigned,ahead} >ignored
+        config-pending offsets-topic-one-replica store-failed group-{unassigned,ahead} config-refused \
+        broker-file-unused >ignored
     exits 0 --check --ignore=ignored tree
     # control: --check notices a name that is no rule
     echo 'no-such-rule -' >>ignored

@@ -76,7 +76,19 @@ unmounted() {
     grep '^not checked: .*log dirs of broker 2 (it is stopped)' .state/check
     start_broker 2
     is "$(dirs_of log-dir-leftover <.state/check)" 2/kept-0
-    grep 'moved away' .state/check
+    grep 'moved away$' .state/check
+}
+
+@test "the logs of a removed topic were not moved away, although a new topic has its name" {
+    remove_by_hand t
+    topic t '{"0":[3],"1":[1]}'
+    settle
+    cat .state/check >"$W/mounted"
+    unmounted
+    "$KAFKAFS" --check "$C" >"$W/unmounted"
+    for report in "$W"/{mounted,unmounted}; do
+        is "$(grep 'left over from a deleted topic of the same name$' "$report" | dirs_of log-dir-leftover)" '1/t-0 2/t-0 2/t-1 3/t-1'
+    done
 }
 
 @test "a deletion that waits, and topics that are being created, leave nothing" {

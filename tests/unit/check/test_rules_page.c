@@ -70,6 +70,8 @@ static void check_dump(char *dump, const GPtrArray *brokers)
     g_autoptr(Survey) survey = survey_new(); /* It reaches the table for the brokers' caches. */
     g_ptr_array_add(survey_add_broker(survey, 1)->cached_topics, g_strdup("t"));
     g_ptr_array_add(survey_add_broker(survey, 2)->cached_topics, g_strdup("good"));
+    const struct undeleted_log undeleted = {1, "/d/t-0.0-delete", "I/O error"};
+    g_array_append_val(survey->undeleted, undeleted);
     survey->has_roles = true; /* It reaches the tables that compare them with the tree. */
     check_report_free(check_run(&(struct check_source){.tree = tree, .brokers = brokers, .survey = survey}));
     mirror_free(tree);

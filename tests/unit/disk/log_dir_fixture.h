@@ -32,11 +32,11 @@ struct fixture {
     GString *warnings;
 };
 
-static void warn(void *arg, const char *entry, const char *why)
+static void warn(void *arg, const char *entry, const char *why, bool is_fatal)
 {
     struct fixture *f = arg;
 
-    g_string_append_printf(f->warnings, "%s: %s\n", entry, why);
+    g_string_append_printf(f->warnings, "%s: %s%s\n", entry, why, is_fatal ? ", fatal" : "");
 }
 
 static void run(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
@@ -134,7 +134,7 @@ static int delete_task(struct fixture *f, const char *topic, int32_t partition, 
     return r;
 }
 
-static int delete (struct fixture *f, const char *topic, int32_t partition, const char *id)
+static int delete(struct fixture *f, const char *topic, int32_t partition, const char *id)
 {
     bool fatal;
     int r = delete_task(f, topic, partition, id, 0, false, &fatal);

@@ -197,6 +197,19 @@ static void removed_by_hand(void **state)
     destroy(f);
 }
 
+static void note_unreachable(void *ids, const struct hosted_view *b)
+{
+    if (b->why_unreachable)
+        g_string_append_printf(ids, "%d", b->id);
+}
+
+static void expect_unreachable(struct fixture *f, const char *expected)
+{
+    g_autoptr(GString) ids = g_string_new(NULL);
+    engine_port(f->engine).inspect(f->engine, -1, note_unreachable, ids);
+    assert_string_equal(ids->str, expected);
+}
+
 static void a_silent_disk_is_not_waited_for(void **state)
 {
     struct fixture *f = cluster(3);
@@ -205,10 +218,12 @@ static void a_silent_disk_is_not_waited_for(void **state)
     topic(f, "t", "{\"0\":[2,1],\"1\":[3,1]}");
     assert_int_equal(latch_wait(&hanging, PATIENCE_S), 0);
     assert_false(settles(f, 1)); /* it may still answer */
+    expect_unreachable(f, "");
     atomic_store(&clock_offset, 40000);
     topic(f, "u", "{\"0\":[2,3]}"); /* wakes the engine up; queued behind the hang */
     assert_true(settles(f, PATIENCE_S));
     expect_error_line(f, "/logs/2: broker 2: the disk has not responded for 30 s");
+    expect_unreachable(f, "2");
     /* the others go on */
     topic(f, "v", "{\"0\":[3,1]}");
     settle(f);
@@ -228,6 +243,7 @@ static void a_silent_disk_is_not_waited_for(void **state)
     assert_true(on_disk(f, "2/t-0") && on_disk(f, "2/u-0"));
     assert_int_equal(in_sync(f, "t", 0), 2);
     assert_int_equal(in_sync(f, "u", 0), 2);
+    expect_unreachable(f, "");
     latch_clear(&l);
     no_more_hanging();
     atomic_store(&clock_offset, 0);
