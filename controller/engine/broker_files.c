@@ -136,12 +136,18 @@ int engine_add_broker(struct engine *e, struct broker_config *config, char **ret
     return -EEXIST;
 }
 
+static void report_unused(struct engine *e, int err, const char *file, const char *why)
+{
+    journal_error(e->config.errors, err, file, "%s", without_file(why, file));
+    hosted_note_unused_file(e, file, without_file(why, file));
+}
+
 void engine_add_failed_broker(struct engine *e, int32_t broker_id, const char *file, const char *why)
 {
     if (broker_id >= 0 && !hosted_find(e, broker_id))
         hosted_fail(hosted_new(e, broker_id, file), EINVAL, g_strdup(why));
     else
-        journal_error(e->config.errors, EINVAL, file, "%s", without_file(why, file));
+        report_unused(e, EINVAL, file, why);
 }
 
 bool engine_has_brokers(const struct engine *e)
@@ -162,7 +168,7 @@ static void add_broker(struct engine *e, struct taken *t, struct broker_config *
     take_dirs(t, config);
     int rc = engine_add_broker(e, config, &why);
     if (rc != 0)
-        journal_error(e->config.errors, -rc, file, "%s", without_file(why, file));
+        report_unused(e, -rc, file, why);
 }
 
 /* `required`: the file was named on the command line. If it is bad, the cluster does not start. */

@@ -1,4 +1,5 @@
 #include "controller/server/server.h"
+#include <string.h>
 #include "controller/server/addresses.h"
 #include "controller/server/apis.h"
 #include "controller/server/server_core.h"
@@ -31,7 +32,11 @@ static void updated(void *ctx)
 
 struct clients_port server_port(struct server *s)
 {
-    return (struct clients_port){.ctx = s, .open = addresses_open, .close = addresses_close, .updated = updated};
+    return (struct clients_port){.ctx = s,
+            .open = addresses_open,
+            .close = addresses_close,
+            .updated = updated,
+            .listens = strcmp(s->address, "none") != 0};
 }
 
 struct server *server_new(const struct server_config *config)
