@@ -1,5 +1,7 @@
 #include "controller/check/findings.h"
 
+#include <string.h>
+
 /* The level, cost, rule, path, words and cure of each. The texts are byte strings, because a name need not be UTF-8. */
 #define FINDINGS_TYPE "a(iiayayayay)"
 
@@ -16,9 +18,10 @@ void findings_encode(const struct check_report *r, GString *out)
     g_string_append(out, text);
 }
 
+/* The words after a semicolon explain the finding, and depend on what its finder knows, such as the ids in log dirs. */
 static char *key_of(const struct finding *f)
 {
-    return g_strjoin("\n", f->rule, f->path, f->words, NULL);
+    return g_strdup_printf("%s\n%s\n%.*s", f->rule, f->path, (int)strcspn(f->words, ";"), f->words);
 }
 
 bool findings_merge(struct check_report *r, const GString *encoded)

@@ -3,6 +3,6 @@
 #include "controller/check/check.h"
 
 void findings_encode(const struct check_report *r, GString *out);
-/* Adds the encoded findings to the report. Each replaces a finding with the same rule, path and words, because the
- * daemon knows better which cure fits. Returns false if the text does not have that form. */
+/* Adds the encoded findings to the report. A finding that the report already has only gets the daemon's cure, which
+ * fits a running cluster. Returns false if the text does not have that form. */
 bool findings_merge(struct check_report *r, const GString *encoded);

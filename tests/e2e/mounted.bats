@@ -98,10 +98,13 @@ nobody() { runuser -u nobody -- "$@"; }
     topic u '{"0":[3]}'
     kill_broker 3
     rm -r "$M/brokers/topics/t" "$M/config/topics/t"
+    mkdir "$D/1/u-0" # Only --check reads the id in a directory that the broker has not loaded.
+    cp "$D/3/u-0/partition.metadata" "$D/1/u-0"
     echo inter.broker.protocol.version=2.8 >>"$C/server-3.properties"
     "$KAFKAFS" --check --json "$C" >"$W/report" || true
     field "$W/report" '.findings[] | .rule + " " + .path' >"$W/found"
     is "$(grep -c '^log-dir-leftover /brokers/topics/t' "$W/found")" 2
+    is "$(grep -c '^log-dir-leftover /brokers/topics/u' "$W/found")" 1
     is "$(grep -c '^topic-cache-leftover /brokers/topics/t' "$W/found")" 1
     grep ' /brokers/ids/3' "$W/found"
     run -1 "$KAFKAFS" --check --fail-on=note --ignore=<(grep -v cache "$W/found") "$M"
