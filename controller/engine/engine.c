@@ -269,6 +269,11 @@ static void engine_look(void *ctx)
     on_look_everywhere(e, false);
 }
 
+static bool has_unsaved_log_dirs(void *engine)
+{
+    return known_brokers_is_unsaved(((const struct engine *)engine)->config.known);
+}
+
 struct brokers_port engine_port(struct engine *e)
 {
     return (struct brokers_port){.ctx = e,
@@ -276,6 +281,7 @@ struct brokers_port engine_port(struct engine *e)
             .kill = commands_kill,
             .inspect = engine_inspect,
             .unused_file = hosted_unused_file,
+            .has_unsaved_log_dirs = has_unsaved_log_dirs,
             .command = engine_command,
             .default_int = hosted_default_int,
             .file_value = hosted_file_value,

@@ -21,6 +21,7 @@ struct known_brokers {
     struct journal *errors;
     cJSON *doc;
     char *saved; /* what the file holds; NULL: there is none */
+    _Atomic bool is_unsaved;
 };
 
 /* ---- the document ---- */
@@ -146,17 +147,23 @@ void known_brokers_save(struct known_brokers *k)
 {
     g_autoptr(GError) error = NULL;
     char *text = cJSON_PrintUnformatted(k->doc);
-    if (g_strcmp0(text, k->saved) == 0) {
+    if (g_strcmp0(text, k->saved) == 0 && !k->is_unsaved) {
         cJSON_free(text);
         return;
     }
-    if (write_document(k->file, text, &error)) {
+    k->is_unsaved = !write_document(k->file, text, &error);
+    if (!k->is_unsaved) {
         g_free(k->saved);
         k->saved = g_strdup(text);
     } else {
         journal_error(k->errors, EIO, k->file, "cannot save the locations of the log dirs: %s", error->message);
     }
     cJSON_free(text);
+}
+
+bool known_brokers_is_unsaved(const struct known_brokers *k)
+{
+    return k && k->is_unsaved;
 }
 
 /* ---- brokers that stay stopped ---- */

@@ -30,6 +30,8 @@ int known_brokers_admit(struct known_brokers *k, const struct broker_config *con
 int known_brokers_may_make(const struct known_brokers *k, int32_t id, bool told, char **ret_why);
 /* Writes what has changed. A failure is said in `errors`. */
 void known_brokers_save(struct known_brokers *k);
+/* Returns whether the last of those calls has failed. Any thread may call this, also with NULL. */
+bool known_brokers_is_unsaved(const struct known_brokers *k);
 
 /* Writes the first such file of a new cluster directory: `metadata` is where its store is now, `dir` where the
  * directory will be, `stopped` has the brokers (int32_t) that no mount starts. 0, or -errno with one line. */

@@ -45,6 +45,8 @@ const struct health_rule health_rules[] = {
     {"move-stuck", PROBLEM_WARNING, SUBJECT_TOPIC, judge_move_stuck, ABOUT_MOVES,
         "move", "waits for a broker that is down", "wait for a broker that is down", ".state/views/moves",
         .counts = true},
+    {"move-stuck", PROBLEM_WARNING, SUBJECT_TOPIC, judge_move_paused, 0,
+        "move", "waits for the real cluster", "wait for the real cluster", ".state/views/moves", .counts = true},
     {"throttle-unused", PROBLEM_WARNING, SUBJECT_TOPIC, judge_throttle_unused, ABOUT_THROTTLES,
         "topic", "is throttled without a move", "are throttled without a move", .file = ALL_PROBLEMS},
     {"group-overrun", PROBLEM_WARNING, SUBJECT_GROUP, judge_group_overrun, ABOUT_GROUPS,

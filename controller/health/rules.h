@@ -24,7 +24,7 @@ rule_function judge_config_refused, judge_entity_pending, judge_broker_file_unus
 
 /* topic_rules.c */
 rule_function judge_partition_offline, judge_partition_under_min_isr, judge_partition_under_replicated;
-rule_function judge_deletion_stuck, judge_deletion_paused, judge_move_stuck, judge_throttle_unused;
+rule_function judge_deletion_stuck, judge_deletion_paused, judge_move_stuck, judge_move_paused, judge_throttle_unused;
 rule_function judge_replica_missing, judge_config_pending, judge_offsets_topic_one_replica;
 
 /* group_rules.c */

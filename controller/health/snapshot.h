@@ -117,6 +117,7 @@ struct snapshot {
     const char *bootstrap_option; /* for Kafka's tools */
 
     /* The rest is for a hosted cluster. */
+    bool adopts;                                /* It is mounted with -o adopt. */
     const char *store_failure;                  /* why its store cannot keep a change, or NULL */
     const char *unused_file;                    /* a broker file that has no broker, with the reason; or NULL */
     topic_names pending_configs;                /* the topics whose overrides a broker has not applied */

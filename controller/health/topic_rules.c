@@ -134,6 +134,16 @@ void judge_move_stuck(struct judging *j)
     add_for_each_topic(j, has_stuck_move);
 }
 
+static bool has_paused_move(const struct snapshot *s, const struct topic_info *t, const struct partition_info *p)
+{
+    return s->adopts && p->moving && p->adopted && !has_stuck_move(s, t, p);
+}
+
+void judge_move_paused(struct judging *j)
+{
+    add_for_each_topic(j, has_paused_move);
+}
+
 void judge_offsets_topic_one_replica(struct judging *j)
 {
     const struct topic_info *t = inventory_topic(&j->snapshot->topics, OFFSETS_TOPIC);

@@ -68,6 +68,8 @@ struct brokers_port {
     /* Blocks. Returns why a properties file has no broker that `inspect` could show, to be freed; or NULL if all
      * have one. Hosted only. */
     char *(*unused_file)(void *ctx);
+    /* Returns whether the locations of the log dirs could not be saved. Hosted only. */
+    bool (*has_unsaved_log_dirs)(void *ctx);
     /* Blocks. Adds what broker `id` uses for `keys` (ended by NULL), and what its properties file sets of them, to two
      * tables (char* -> char*). 0, or an errno with a reason; ETIMEDOUT: the broker is unreachable now. */
     int (*describe)(

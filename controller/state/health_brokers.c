@@ -1,6 +1,7 @@
 /* Describes the brokers and the controller for a snapshot, from the inventories that health_topics.c has read. */
 #include <errno.h>
 #include <string.h>
+#include "controller/kafka/full_logs.h"
 #include "controller/readers/reread.h"
 #include "controller/state/health_reading.h"
 
@@ -20,6 +21,7 @@ static void note_hosted(void *health_reading, const struct hosted_view *view)
         b = add_broker(r->snapshot, view->id);
     b->is_hosted = b->caps_min_isr = true;
     b->state = view->state;
+    r->snapshot->adopts |= full_logs_adopt(view->now.full_logs);
     const char *failure = view->failure ? view->failure : view->why_unreachable;
     b->failure = failure ? query_format(r->query, "%s", failure) : NULL;
     b->is_down = strcmp(view->state, "running") != 0;

@@ -36,14 +36,21 @@ static void read_broker_configs(struct health_reading *r)
 {
     struct query *q = r->query;
     const struct brokers_port *brokers = q->readers->config.brokers;
-    g_autofree char *unused_file = brokers->unused_file(brokers->ctx);
-    if (unused_file)
-        r->snapshot->unused_file = query_format(q, "%s", unused_file);
     g_autoptr(GHashTable) pending = text_set_new();
     brokers->inspect(brokers->ctx, -1, note_configs, &(struct config_reading){r, pending});
     g_autoptr(GPtrArray) paths = text_sorted_keys(pending);
     for (guint i = 0; i < paths->len; i++)
         *wire_add(q->memory, r->snapshot->pending_entities) = query_format(q, "%s", (char *)paths->pdata[i]);
+}
+
+static void read_broker_files(struct health_reading *r)
+{
+    const struct brokers_port *brokers = r->query->readers->config.brokers;
+    g_autofree char *unused_file = brokers->unused_file(brokers->ctx);
+    if (unused_file)
+        r->snapshot->unused_file = query_format(r->query, "%s", unused_file);
+    if (!r->snapshot->store_failure && brokers->has_unsaved_log_dirs(brokers->ctx))
+        r->snapshot->store_failure = "metadata/brokers could not be written; repair that, and restart a broker";
 }
 
 static void read_pending_configs(struct health_reading *r)
@@ -222,8 +229,10 @@ void read_hosted_for_health(struct health_reading *r)
     struct snapshot *s = r->snapshot;
     struct inventory now;
     read_pending_configs(r);
-    if (!r->file->topic)
+    if (!r->file->topic) {
+        read_broker_files(r);
         read_broker_configs(r);
+    }
     if (s->topics.whole || has_unmeasured_replica(s))
         read_disks_and_check(r, &s->topics, INT64_MAX);
     if (s->missing.n == 0 && s->metadata_faults == 0)

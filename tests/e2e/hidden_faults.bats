@@ -286,6 +286,43 @@ doom() {
     rows
 }
 
+@test "log dirs whose locations could not be saved are a problem until a later start saves them" {
+    start --wait
+    rm "$C/metadata/brokers"
+    mkdir "$C/metadata/brokers"
+    mkdir "$D/4"
+    broker_file 4 >"$C/server-4.properties"
+    start_broker 4
+    echo '* - 8000000 10000000' >.state/tables/disks
+    rows 'critical store-failed -'
+    rmdir "$C/metadata/brokers"
+    kill_broker 1
+    start_broker 1
+    rows
+    grep -F "$D/4" "$C/metadata/brokers"
+}
+
+@test "a log dir that is removed, and a broker that fails for it, are problems until the broker starts again" {
+    start --wait
+    topic t '{"0":[1,2]}'
+    mv "$D/2" "$D/away"
+    settle
+    grep '^warning broker-down 2 ' .state/tables/problems
+    mv "$D/away" "$D/2"
+    start_broker 2
+    rows
+}
+
+@test "without -o adopt, a move of a partition with a segment file does not wait for a real cluster" {
+    start --wait
+    topic t '{"0":[1]}'
+    echo bytes >"$D/1/t-0/00000000000000000000.log"
+    echo paused >.state/brokers/2/replication
+    put_line admin/reassign_partitions '{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[2]}]}'
+    is "$(cat .state/topics/t/0/adding)" 2
+    rows
+}
+
 # ---- the controller --------------------------------------------------------------------------------------------------
 
 @test "a partition or plan that the controller cannot use is a problem" {

@@ -194,6 +194,7 @@ reassign() { # reassign T P REPLICAS
     is "$(assigned t 0) $(leader t 0) $(isr t 0)" "2,1 1 1"
     is "$(cat "$M/.state/topics/t/0/adding")" 2
     grep -q '1 reassignments (first: t-0) are paused' "$M/.state/errors"
+    is "$(grep move-stuck "$M/.state/tables/problems" | cut -d: -f1)" 'warning move-stuck t 1 move waits for the real cluster'
     is "$(jq -c '.partitions[0].replicas' "$M/admin/reassign_partitions")" "[2]" # the real cluster's
     rm "$M/admin/reassign_partitions"
     reassign u 0 2
