@@ -130,6 +130,18 @@ int mounted_explain(const struct mounted *m, const char *path, int err, char **r
     return explain(err, ret_why, "%s%s: %s", mountpoint, path, strerror(-err));
 }
 
+/* Returns a given option that decides what the files show, or NULL. A running mount cannot follow such an option. */
+static const char *find_option_of_mount(const struct options *o)
+{
+    if (o->cluster_id)
+        return "-o cluster_id";
+    if (o->chroot)
+        return "--chroot";
+    if (o->refresh_ms >= 0)
+        return "-o refresh";
+    return o->raw && o->command == COMMAND_CAT ? "-o raw" : NULL;
+}
+
 int mounted_check_use(const struct mounted *m, const struct options *o, char **ret_why)
 {
     const char *name = m->is_named ? m->mount->source : o->source;
@@ -137,8 +149,9 @@ int mounted_check_use(const struct mounted *m, const struct options *o, char **r
         return explain(-EINVAL, ret_why,
                 "%s is mounted at %s, and that mount gives the verdict: pass --ignore and -o max_lag to it", name,
                 m->mount->mountpoint);
-    if (o->raw && o->command == COMMAND_CAT)
-        return explain(-EINVAL, ret_why, "%s is mounted at %s, and that mount shows the files: pass -o raw to it", name,
-                m->mount->mountpoint);
+    const char *option = find_option_of_mount(o);
+    if (option)
+        return explain(-EINVAL, ret_why, "%s is mounted at %s, and that mount shows the files: pass %s to it", name,
+                m->mount->mountpoint, option);
     return m->err == -EHOSTDOWN ? mounted_explain(m, "", m->err, ret_why) : 0;
 }

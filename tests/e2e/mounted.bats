@@ -76,6 +76,19 @@ nobody() { runuser -u nobody -- "$@"; }
     refused 'pass --ignore and -o max_lag to it' "$KAFKAFS" --cat -o max_lag=5 "$M" .state/status
 }
 
+@test "--status and --cat of a mount point refuse the options that the mount would not follow" {
+    local option words
+    start
+    for option in '-o cluster_id=other' '-o refresh=1' --chroot=/other; do
+        read -ra words <<<"$option"
+        run -3 "$KAFKAFS" --status "${words[@]}" "$M"
+        [[ $output == *"pass ${option%=*} to it"* ]]
+        run -1 --separate-stderr "$KAFKAFS" --cat "${words[@]}" "$M" brokers/topics
+        [[ $output == '' && $stderr == *"pass ${option%=*} to it" ]]
+    done
+    all_read "$M" t
+}
+
 @test "each dump shows one moment, while another process changes two znodes in turn" {
     local writer first last seen=()
     start_kafkafs
