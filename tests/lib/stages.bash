@@ -248,12 +248,13 @@ slowest_first() {
     done
     for file; do [[ " ${SLOWEST_FILES[*]/%/.bats} " == *" ${file##*/} "* ]] || echo "$file"; done
 }
+# bats_file FILE: TEST_SECONDS replaces the time limit of each test. If it is empty, only the whole file has a limit.
 bats_file() {
     # only ends what hangs: on one core beside 25 others the slowest test took 70 s, and with a sanitizer twice that
     local seconds=300 filter
     mapfile -t filter < <(speed_filter)
-    SPEED= BATS_TEST_TIMEOUT=$seconds timeout -k 10 $((seconds * 4)) "${BASH_SOURCE[0]%/*}/own-mounts" ${BATS_WRAPPER:+"$BATS_WRAPPER"} \
-        bats --tap --timing "${filter[@]}" "$1"
+    SPEED= BATS_TEST_TIMEOUT=${TEST_SECONDS-$seconds} timeout -k 10 $((seconds * 4)) \
+        "${BASH_SOURCE[0]%/*}/own-mounts" ${BATS_WRAPPER:+"$BATS_WRAPPER"} bats --tap --timing "${filter[@]}" "$1"
 }
 # e2e LABEL KAFKAFS FILE...: the same for files that mount with this program.
 e2e() {

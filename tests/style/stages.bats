@@ -76,7 +76,9 @@ unit_summary() {
 }
 
 # names_at SPEED: the tests of ./*.bats that run.
+# They get no time limit. If a test ends at once, bats 1.11 can fail to stop its timer, and then waits for the timer.
 names_at() {
+    local -x TEST_SECONDS=
     mkdir "$1"
     # shellcheck disable=SC2016 # the inner shell expands it
     SPEED=$1 LOGS=$1 JOBS=1 bash -c '. "$0/report.bash"; . "$0/stages.bash"; bats_files x ./*.bats; summary' "$BATS_TEST_DIRNAME/../lib" >&2 &&
