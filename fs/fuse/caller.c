@@ -167,13 +167,6 @@ static uint64_t pending_signals(const char *status)
     return signals_after(status, "\nSigPnd:") | signals_after(status, "\nShdPnd:");
 }
 
-bool caller_is_only_notified(fuse_req_t req)
-{
-    g_autofree char *status = proc_read(caller_pid(req), "status", NULL);
-    uint64_t pending = pending_signals(status);
-    return pending != 0 && (pending & ~NEWS_SIGNALS) == 0;
-}
-
 bool caller_has_signal(fuse_req_t req)
 {
     g_autofree char *status = proc_read(caller_pid(req), "status", NULL);

@@ -14,10 +14,8 @@
 enum system_call caller_syscall(fuse_req_t req, const char *name);
 /* Is it in an open(2) for writing only? */
 bool caller_opens_to_write(fuse_req_t req);
-/* Are its pending signals all of those that only bring news: SIGCHLD, SIGURG, SIGWINCH? */
-bool caller_is_only_notified(fuse_req_t req);
-/* Returns whether any other signal waits for it, unless it has blocked that one. Returns true if /proc does not tell.
- */
+/* Returns whether a signal that it has not blocked is pending, other than SIGCHLD, SIGURG and SIGWINCH. An interrupted
+ * caller can have none, because another of its threads has taken the signal. Returns true if /proc does not tell. */
 bool caller_has_signal(fuse_req_t req);
 /* Does a signal wait for this thread that ends it or asks it to end, such as that of Ctrl-C? A thread that waits for a
  * FUSE request takes no signal, not even SIGKILL, and the kernel reports only the first. `otherwise`: the result if

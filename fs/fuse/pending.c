@@ -79,7 +79,7 @@ static fuse_req_t take(struct pending *p)
 static void interrupt(fuse_req_t same, void *arg)
 {
     struct pending *p = arg;
-    fuse_req_t req = p->patient && caller_is_only_notified(same) ? NULL : take(p);
+    fuse_req_t req = p->patient && !caller_has_signal(same) ? NULL : take(p);
     if (!req)
         return;
     if (p->interrupted)

@@ -179,7 +179,7 @@ static void answered(struct state_question *question, const struct state_answer 
         finish(q, a);
 }
 
-/* Not EINTR: a shell gets SIGCHLD at any time, and its `test -s` takes any error for "empty". */
+/* Replies with the size of an unreadable file instead of EINTR, because `test -s` takes any error for "empty". */
 static void stat_interrupted(struct pending *p, fuse_req_t req)
 {
     const struct pending_question *q = (struct pending_question *)p;
@@ -193,7 +193,8 @@ void question_ask(fuse_req_t req, const struct question *question)
     struct mount *m = mount_of(req);
     struct pending_question *q = g_new0(struct pending_question, 1);
     pending_init(m->pending, &q->pending, req, question_free, question->for_size ? stat_interrupted : NULL);
-    q->pending.patient = question->query == STATE_LOOKUP || question->query == STATE_WRITE;
+    /* A shell gets SIGCHLD at any time, and its globs take a failed listing for an empty directory. */
+    q->pending.patient = true;
     q->mount = m;
     q->path = g_strdup(question->path);
     q->value = bytes_ref((struct bytes *)question->value);

@@ -98,3 +98,19 @@ PY
         for _ in {1..10}; do [ -s "$M/.state/controller/epoch" ]; done
     done
 }
+
+@test "SIGCHLD does not make a glob empty or a link unreadable" {
+    topic t '{"0":[1]}'
+    settle
+    cd "$M/.state"
+    # This shell has no traps of bats, so it spends most of its time in the requests.
+    bash -c 'shopt -s nullglob
+        for _ in {1..300}; do
+            /bin/true &
+            for _ in {1..10}; do
+                names=(topics/*)
+                [ "${names[*]}" = topics/t ] || exit 1
+                cd -P brokers/1/logs/t-0 && cd "$OLDPWD" || exit 2
+            done
+        done' 3>&-
+}

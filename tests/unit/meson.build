@@ -44,8 +44,8 @@ rooms = {
     'store': [store_fixture, ['conformance', 'crash', 'faults', 'file', 'intake', 'model', 'record', 'store', 'text',
         'zookeeper', 'zookeeper_acls', 'zookeeper_servers']],
     'saved': [saved_dep, ['saved']],
-    'fuse': [fuse_kernel_dep, ['callers', 'copy', 'guardian', 'lines', 'lookups', 'notify', 'raw', 'staging', 'state', 'steps',
-        'stream', 'tree', 'write']],
+    'fuse': [fuse_kernel_dep, ['callers', 'copy', 'guardian', 'journal_files', 'lines', 'lookups', 'notify', 'raw', 'staging',
+        'state', 'steps', 'stream', 'tree', 'write']],
     'wire': [wire_dep, ['wire']],
     'kafka': [kafka_dep, ['codec', 'codec_topics', 'json', 'properties', 'requests']],
     'config': [config_fixture, ['brokers', 'manager', 'node_name', 'notification', 'quota', 'random', 'topics', 'validate',
@@ -119,7 +119,7 @@ recorded = {
 # tests with threads: the tsan stage builds and runs only these
 threaded = ['client', 'controller_thread', 'engine', 'fetch', 'log', 'log_dirs', 'lines', 'notify', 'raw', 'state', 'steps', 'stream',
     'table', 'tree', 'write', 'intake', 'journal', 'queue', 'settle', 'store', 'worker', 'zookeeper', 'lookups',
-    'shared_readings']
+    'shared_readings', 'journal_files']
 threaded_programs = []
 # These start first, so that no core is idle at the end. Except for the controller's, they run in the slow stage. Under asan,
 # all but the parsers run in the extended stage.

@@ -1,9 +1,10 @@
-/* `.state`: parked questions, the barrier, and the journals as files. */
+/* `.state`: parked questions, sizes, interrupts and `settled`. */
 #include <errno.h>
 #include <fcntl.h>
-#include <poll.h>
 #include <signal.h>
 #include <string.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
 #include <unistd.h>
 #include "tests/unit/fuse/kernel_fixture.h"
 
@@ -86,10 +87,15 @@ static void test_write(void **state)
     k_release(k, ino, fh);
 }
 
-static uint64_t send_read(uint64_t ino, uint64_t fh)
+static uint64_t send_read_as(pid_t caller, uint64_t ino, uint64_t fh)
 {
     const struct fuse_read_in in = {.fh = fh, .size = 100, .lock_owner = 1};
-    return kernel_send(k, FUSE_READ, ino, &in, sizeof in, NULL, 0);
+    return kernel_send_as(k, caller, FUSE_READ, ino, &in, sizeof in, NULL, 0);
+}
+
+static uint64_t send_read(uint64_t ino, uint64_t fh)
+{
+    return send_read_as(getpid(), ino, fh);
 }
 
 static void send_interrupt(uint64_t unique)
@@ -98,15 +104,43 @@ static void send_interrupt(uint64_t unique)
     kernel_send(k, FUSE_INTERRUPT, 0, &in, sizeof in, NULL, 0);
 }
 
+static void ignore_signal(int number)
+{
+}
+
+/* Starts a process that is stopped, so that the signal stays pending. With signal 0, nothing is pending. */
+static pid_t start_with_pending(int number)
+{
+    pid_t child = fork();
+    if (child == 0) {
+        signal(SIGCHLD, ignore_signal);
+        signal(SIGINT, ignore_signal);
+        prctl(PR_SET_PDEATHSIG, SIGKILL);
+        raise(SIGSTOP);
+        _exit(0);
+    }
+    assert_int_equal(waitpid(child, NULL, WUNTRACED), child);
+    assert_int_equal(kill(child, number), 0);
+    return child;
+}
+
+static void end_process(pid_t child)
+{
+    kill(child, SIGKILL);
+    waitpid(child, NULL, 0);
+}
+
 /* Interrupted: EINTR at once. The late answer goes to nobody; others are not concerned. */
 static void test_interrupted(void **state)
 {
     uint64_t ino = k_walk(k, "/.state/parked"), fh;
     assert_int_equal(k_open(k, ino, O_RDONLY, &fh), 0);
-    uint64_t first = send_read(ino, fh), second = send_read(ino, fh);
+    pid_t caller = start_with_pending(SIGINT);
+    uint64_t first = send_read_as(caller, ino, fh), second = send_read(ino, fh);
     struct state_question *a = next_question(), *b = next_question();
     send_interrupt(first);
     g_autofree struct answer *interrupted = kernel_wait(k, first);
+    end_process(caller);
     assert_int_equal(interrupted->err, EINTR);
     k_release(k, ino, fh);
     state_answer_bytes(a, "late", 4);
@@ -266,11 +300,15 @@ static void test_size_without_content(void **state)
 
 static void test_stat_interrupted(void **state)
 {
-    uint64_t ino = k_walk(k, "/.state/parked"), unique = send_getattr(ino, 0);
+    const struct fuse_getattr_in in = {0};
+    pid_t caller = start_with_pending(SIGINT);
+    uint64_t ino = k_walk(k, "/.state/parked");
+    uint64_t unique = kernel_send_as(k, caller, FUSE_GETATTR, ino, &in, sizeof in, NULL, 0);
     struct state_question *q = next_question();
     assert_int_equal(size_in(send_getattr(k_walk(k, "/.state/link"), 0)), strlen("/target"));
     send_interrupt(unique);
     assert_int_equal(size_in(unique), 4096);
+    end_process(caller);
     state_answer_bytes(q, "", 0);
     uint64_t fh;
     assert_int_equal(k_open(k, ino, O_RDONLY, &fh), 0);
@@ -306,29 +344,46 @@ static void test_open_for_writing_reads_nothing(void **state)
     assert_int_equal(size, 4096);
 }
 
-/* The errno of a slow lookup whose caller has this signal pending. */
-static int lookup_with_signal(int number)
+/* Interrupts the request, answers it afterwards, and returns the reply. */
+static struct answer *interrupt_and_answer(uint64_t unique)
 {
-    sigset_t set, old;
-    sigemptyset(&set);
-    sigaddset(&set, number);
-    pthread_sigmask(SIG_BLOCK, &set, &old);
-    assert_int_equal(raise(number), 0);
-    uint64_t unique = kernel_send_as(k, gettid(), FUSE_LOOKUP, k_walk(k, "/.state"), "slow", 5, NULL, 0);
     struct state_question *q = next_question();
     send_interrupt(unique);
     kernel_sync(k);
-    state_answer_kind(q, STATE_FILE);
-    g_autofree struct answer *a = kernel_wait(k, unique);
-    sigwait(&set, &number);
-    pthread_sigmask(SIG_SETMASK, &old, NULL);
-    return a->err;
+    if (q->query == STATE_LOOKUP)
+        state_answer_kind(q, STATE_FILE);
+    else
+        state_answer_bytes(q, "yes\n", 4);
+    return kernel_wait(k, unique);
 }
 
-static void test_lookup_outlasts_sigchld(void **state)
+static void check_requests_with_signal(int number, int expected)
 {
-    assert_int_equal(lookup_with_signal(SIGCHLD), 0);
-    assert_int_equal(lookup_with_signal(SIGINT), EINTR);
+    pid_t caller = start_with_pending(number);
+    uint64_t state = k_walk(k, "/.state"), file = k_walk(k, "/.state/parked"), fh;
+    g_autofree struct answer *lookup =
+            interrupt_and_answer(kernel_send_as(k, caller, FUSE_LOOKUP, state, "slow", 5, NULL, 0));
+    assert_int_equal(lookup->err, expected);
+
+    const struct fuse_getattr_in stat_in = {0};
+    g_autofree struct answer *stat =
+            interrupt_and_answer(kernel_send_as(k, caller, FUSE_GETATTR, file, &stat_in, sizeof stat_in, NULL, 0));
+    assert_int_equal(stat->err, 0);
+    assert_int_equal(((struct fuse_attr_out *)stat->body)->attr.size, expected == 0 ? 4 : 4096);
+
+    g_free(sh_cat(k, "/.state/settled")); /* The read must not reuse the result of the stat. */
+    assert_int_equal(k_open(k, file, O_RDONLY, &fh), 0);
+    g_autofree struct answer *read = interrupt_and_answer(send_read_as(caller, file, fh));
+    assert_int_equal(read->err, expected);
+    k_release(k, file, fh);
+    end_process(caller);
+}
+
+static void test_questions_outlast_sigchld(void **state)
+{
+    check_requests_with_signal(SIGCHLD, 0);
+    check_requests_with_signal(0, 0); /* Another thread of the caller has taken the signal. */
+    check_requests_with_signal(SIGINT, EINTR);
 }
 
 /* Only a read for the page cache has no lock owner. */
@@ -421,136 +476,6 @@ static void test_settled_at_the_end(void **state)
     settle_release(k->settle, gen);
 }
 
-/* ---- journals ---- */
-
-static void lines(int from, int to)
-{
-    for (int i = from; i < to; i++)
-        journal_line(k->events, "line %04d", i); /* 10 bytes */
-}
-
-static void test_journal(void **state)
-{
-    struct fuse_attr_out a, b;
-    char buf[5000];
-    uint64_t fh;
-    lines(0, 10);
-    uint64_t ino = k_walk(k, "/.state/events");
-    assert_int_equal(k_getattr(k, ino, &a), 0);
-    assert_int_equal(a.attr.size, 100);
-    assert_int_equal(a.attr_valid, 0);
-    assert_int_equal(k_open(k, ino, O_RDONLY, &fh), 0);
-    assert_int_equal(k_read(k, ino, fh, buf, sizeof buf, 0), 100);
-    assert_memory_equal(buf, "line 0000\nline 0001\n", 20);
-    assert_int_equal(k_read(k, ino, fh, buf, sizeof buf, 100), 0);
-    lines(10, 12);
-    assert_int_equal(k_getattr(k, ino, &b), 0);
-    assert_int_equal(b.attr.size, 120);
-    assert_int_equal(k_read(k, ino, fh, buf, sizeof buf, 100), 20); /* tail -f */
-    assert_memory_equal(buf, "line 0010\nline 0011\n", 20);
-    assert_int_equal(k_read(k, ino, fh, buf, 10, 50), 10); /* tail -n, from the end */
-    assert_memory_equal(buf, "line 0005\n", 10);
-    assert_int_equal(k_read(k, ino, fh, buf, 4, 115), 4);
-    assert_memory_equal(buf, "0011", 4);
-    assert_int_equal(k_read(k, ino, fh, buf, sizeof buf, 1000), 0);
-    assert_int_equal(k_read(k, ino, fh, buf, 10, 0), 10);
-    assert_memory_equal(buf, "line 0000\n", 10);
-    k_release(k, ino, fh);
-}
-
-/* The journal holds 4,096 bytes here: older lines go, and readers are told. */
-static void test_journal_overrun(void **state)
-{
-    struct fuse_attr_out a;
-    char buf[5000];
-    uint64_t fh, late_fh;
-    lines(0, 100);
-    uint64_t ino = k_walk(k, "/.state/events");
-    assert_int_equal(k_open(k, ino, O_RDONLY, &fh), 0);
-    assert_int_equal(k_read(k, ino, fh, buf, 100, 0), 100);
-    lines(100, 1000);
-    ssize_t n = k_read(k, ino, fh, buf, sizeof buf, 100);
-    assert_memory_equal(buf, "lost 581\nline 0591\n", 19); /* 409 are kept, 10 had been read */
-    assert_int_equal(n, 9 + 4090);
-    assert_int_equal(k_read(k, ino, fh, buf, sizeof buf, 100 + (uint64_t)n), 0);
-    /* to whom has it open it only grows; a later opener sees what there is */
-    assert_int_equal(k_getattr(k, ino, &a), 0);
-    assert_int_equal(a.attr.size, 10000);
-    uint64_t late = k_walk(k, "/.state/events");
-    assert_int_not_equal(late, ino);
-    uint64_t shown = a.attr.ino;
-    assert_int_equal(k_getattr(k, late, &a), 0);
-    assert_int_equal(a.attr.ino, shown); /* tail -F does not take it for another file */
-    assert_int_equal(a.attr.size, 9 + 4090);
-    assert_int_equal(k_open(k, late, O_RDONLY, &late_fh), 0);
-    assert_int_equal(k_read(k, late, late_fh, buf, sizeof buf, 0), 9 + 4090);
-    assert_memory_equal(buf, "lost 591\nline 0591\n", 19);
-    assert_int_equal(k_read(k, late, late_fh, buf, 10, 9 + 4080), 10);
-    assert_memory_equal(buf, "line 0999\n", 10);
-    k_release(k, ino, fh);
-    k_release(k, late, late_fh);
-}
-
-static unsigned send_poll(uint64_t ino, uint64_t fh, uint64_t kh)
-{
-    const struct fuse_poll_in in = {.fh = fh, .kh = kh, .flags = FUSE_POLL_SCHEDULE_NOTIFY, .events = POLLIN};
-    g_autofree struct answer *a = kernel_wait(k, kernel_send(k, FUSE_POLL, ino, &in, sizeof in, NULL, 0));
-    assert_int_equal(a->err, 0);
-    return ((struct fuse_poll_out *)a->body)->revents;
-}
-
-static void test_poll(void **state)
-{
-    char buf[100];
-    uint64_t ino = k_walk(k, "/.state/events"), fh, other;
-    lines(0, 1);
-    assert_int_equal(k_open(k, ino, O_RDONLY, &fh), 0);
-    assert_true(send_poll(ino, fh, 7) & POLLIN);
-    assert_int_equal(k_read(k, ino, fh, buf, sizeof buf, 0), 10);
-    assert_int_equal(send_poll(ino, fh, 8), 0);
-    kernel_forget_notices(k);
-    lines(1, 2);
-    struct notice_seen n = kernel_notice(k);
-    assert_int_equal(n.code, FUSE_NOTIFY_POLL);
-    assert_int_equal(n.ino, 8);
-    assert_true(send_poll(ino, fh, 9) & POLLIN);
-    k_release(k, ino, fh);
-    /* who has closed it, ready or not, is woken no more */
-    assert_int_equal(k_open(k, ino, O_RDONLY, &fh), 0);
-    assert_true(k_read(k, ino, fh, buf, sizeof buf, 0) > 0);
-    assert_int_equal(send_poll(ino, fh, 10), 0);
-    assert_int_equal(k_open(k, ino, O_RDONLY, &other), 0);
-    assert_true(k_read(k, ino, other, buf, sizeof buf, 0) > 0);
-    assert_int_equal(send_poll(ino, other, 11), 0);
-    k_release(k, ino, fh);
-    kernel_forget_notices(k);
-    lines(2, 3);
-    n = kernel_notice(k);
-    assert_int_equal(n.code, FUSE_NOTIFY_POLL);
-    assert_int_equal(n.ino, 11);
-    k_release(k, ino, other);
-    /* anything else is ready as it is */
-    other_create(k, "/f", "x");
-    ino = k_walk(k, "/f");
-    assert_int_equal(k_open(k, ino, O_RDONLY, &fh), 0);
-    assert_true(send_poll(ino, fh, 12) & POLLIN);
-    k_release(k, ino, fh);
-}
-
-static void test_errors_name_no_lines(void **state)
-{
-    struct fuse_entry_out e;
-    uint64_t fh;
-    assert_int_equal(k_mkdir(k, 1, "two\nlines \033[31m", &e), EINVAL);
-    assert_last_error(k, "EINVAL /two\\x0alines \\x1b[31m: ");
-    uint64_t ino = k_walk(k, "/.state/errors");
-    assert_int_equal(k_open(k, ino, O_RDONLY, &fh), 0);
-    char buf[1000];
-    ssize_t n = k_read(k, ino, fh, buf, sizeof buf, 0);
-    assert_true(n > 0 && buf[n - 1] == '\n' && memchr(buf, '\n', (size_t)n) == buf + n - 1);
-    k_release(k, ino, fh);
-}
-
 static void test_sensitive_file_mode(void **state)
 {
     struct fuse_attr_out a;
@@ -574,15 +499,11 @@ int main(void)
             TEST(test_stat_interrupted),
             TEST(test_page_is_not_cut_off),
             TEST(test_open_for_writing_reads_nothing),
-            TEST(test_lookup_outlasts_sigchld),
+            TEST(test_questions_outlast_sigchld),
             TEST(test_settled),
             TEST(test_settled_interrupted),
             TEST(test_settled_waits_for_changes),
             TEST(test_settled_at_the_end),
-            TEST(test_journal),
-            TEST(test_journal_overrun),
-            TEST(test_poll),
-            TEST(test_errors_name_no_lines),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
