@@ -1,6 +1,7 @@
 """The reads, each with what it must show. An unknown field may be `-` until the faults have ended."""
 import world
 from history import READ, Operation
+from writes import DELETE_RECORDS
 
 
 def rows(text):
@@ -37,7 +38,12 @@ def groups_of_topics(mount):
 
 
 def newcomers(groups):
-    return state('write', 'topics/T/groups', [[group] for group in groups], name=world.REPLAYED)
+    """A read may share a response that another client's glob got before the commit. So a write of an empty line comes first:
+    it ends the sharing, as `settled` would, but is quick enough to keep the race with the new coordinator."""
+    read = state('write', 'topics/T/groups', [[group] for group in groups], name=world.REPLAYED)
+    if groups:
+        read.steps.insert(0, ['append', DELETE_RECORDS, ''])
+    return read
 
 
 def lists(mount, log_dirs, ends, kraft):
