@@ -20,7 +20,7 @@
  *   to add it to this comparison. A term is a bound fact with its name.
  */
 #include "controller/admin/confirm/review.h"
-#include "controller/admin/topic_index.h"
+#include "controller/admin/topics/topic_index.h"
 #include "controller/config/config_edit.h"
 #include "controller/kafka/acl.h"
 #include "controller/kafka/dialect.h"

@@ -2,7 +2,7 @@
 
 #include <errno.h>
 #include <string.h>
-#include "controller/admin/config_requests.h"
+#include "controller/admin/configs/config_requests.h"
 #include "controller/client/messages.h"
 #include "controller/client/results.h"
 #include "controller/config/config_edit.h"

@@ -4,7 +4,7 @@
 #include <inttypes.h>
 #include <string.h>
 #include "controller/admin/reread.h"
-#include "controller/admin/usage.h"
+#include "controller/admin/topics/usage.h"
 #include "controller/readers/empty_searches.h"
 #include "controller/readers/live.h"
 

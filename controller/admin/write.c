@@ -1,6 +1,6 @@
 #include "controller/admin/write.h"
 
-#include "controller/admin/topic_readers.h"
+#include "controller/admin/topics/topic_readers.h"
 
 struct admin write_begin(
         const struct admin *shared, struct write_context *w, const struct request *request, struct review *review)

@@ -1,7 +1,7 @@
 #pragma once
 /* The context of one write. All operations of the write share it, so that each fact about the cluster is read once. */
 #include "controller/admin/admin.h"
-#include "controller/admin/usage.h"
+#include "controller/admin/topics/usage.h"
 #include "controller/readers/reread.h"
 
 struct write_context {

@@ -80,7 +80,7 @@ int config_queries_validate(
         void *engine, const struct config_entity *e, const GPtrArray *changed, GHashTable *config, char **ret_why)
 {
     bool asked = false;
-    if (e->kind != ENTITY_BROKER) /* admin/hosted_rules.c has the rules for the others */
+    if (e->kind != ENTITY_BROKER) /* admin/configs/hosted_rules.c has the rules for the others */
         return 0;
     g_autoptr(GPtrArray) ids = mirror_children(((struct engine *)engine)->config.mirror, "/brokers/ids");
     for (guint i = 0; ids && i < ids->len; i++) {

@@ -1,7 +1,7 @@
 #include "controller/namespace/actions.h"
 #include <errno.h>
 #include <string.h>
-#include "controller/admin/bare_topics.h"
+#include "controller/admin/topics/bare_topics.h"
 #include "controller/admin/write.h"
 #include "controller/config/notifications.h"
 #include "controller/admin/record.h"

@@ -2,9 +2,9 @@
 
 #include <errno.h>
 #include <string.h>
-#include "controller/admin/config_warnings.h"
+#include "controller/admin/configs/config_warnings.h"
 #include "controller/admin/executor.h"
-#include "controller/admin/missing_topic.h"
+#include "controller/admin/topics/missing_topic.h"
 #include "controller/admin/write.h"
 #include "controller/kafka/lookup.h"
 #include "controller/config/log_level.h"

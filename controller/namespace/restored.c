@@ -2,7 +2,7 @@
 
 #include <errno.h>
 #include <string.h>
-#include "controller/admin/protected_keys.h"
+#include "controller/admin/configs/protected_keys.h"
 #include "controller/admin/reread.h"
 #include "controller/kafka/lookup.h"
 #include "controller/namespace/paths.h"

@@ -1,7 +1,7 @@
 #include "controller/namespace/topic_actions.h"
 #include <errno.h>
 #include <inttypes.h>
-#include "controller/admin/topics.h"
+#include "controller/admin/topics/topics.h"
 #include "controller/admin/write.h"
 #include "controller/config/document.h"
 #include "controller/kafka/lookup.h"

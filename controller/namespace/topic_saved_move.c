@@ -1,7 +1,7 @@
 #include "controller/namespace/topic_saved_move.h"
 
 #include <errno.h>
-#include "controller/admin/topics.h"
+#include "controller/admin/topics/topics.h"
 #include "controller/kafka/lookup.h"
 #include "fs/base/text.h"
 

@@ -1,7 +1,7 @@
 #include "controller/repository/apply.h"
 
 #include "controller/admin/record.h"
-#include "controller/admin/topic_parts.h"
+#include "controller/admin/topics/topic_parts.h"
 #include "fs/base/clock.h"
 #include "fs/base/text.h"
 

@@ -2,7 +2,7 @@
 
 #include <errno.h>
 #include <string.h>
-#include "controller/admin/acl_numbers.h"
+#include "controller/admin/acls/acl_numbers.h"
 #include "controller/bootstrap/poller.h"
 #include "controller/readers/hidden_topics.h"
 #include "controller/readers/reread.h"

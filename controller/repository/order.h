@@ -5,7 +5,7 @@
  * While the Allow entries of both states exist, so do the Deny entries of both. And a resource loses its last entry
  * only if the new state has none for it. Within a phase, any order of the entries is safe.
  */
-#include "controller/admin/acl_batch.h"
+#include "controller/admin/acls/acl_batch.h"
 #include "controller/repository/differences.h"
 
 /* Topics and quotas come between the additions and the removals. */

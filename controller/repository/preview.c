@@ -1,7 +1,7 @@
 #include "controller/repository/preview.h"
 
 #include <string.h>
-#include "controller/admin/topic_parts.h"
+#include "controller/admin/topics/topic_parts.h"
 #include "fs/base/clock.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
@@ -144,7 +144,7 @@ static void run_step(const struct preview *p, operation_step *step, struct topic
         review_keep_warnings(r, plan.reason);
 }
 
-/* This runs the steps of runner.h up to the review. All reviews then share their requests (admin/usage.h). */
+/* This runs the steps of runner.h up to the review. All reviews then share their requests (admin/topics/usage.h). */
 static void review_parts(const struct preview *p, const GPtrArray *parts)
 {
     for (guint i = 0; i < parts->len; i++) {

@@ -1,7 +1,7 @@
 /* `topics/T/status`. */
 #include <errno.h>
 #include <string.h>
-#include "controller/admin/config_words.h"
+#include "controller/admin/configs/config_words.h"
 #include "controller/config/config_edit.h"
 #include "controller/config/manager.h"
 #include "controller/config/notifications.h"

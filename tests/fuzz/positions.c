@@ -1,7 +1,7 @@
 /* The text that is written to a group's offsets, to delete_records, and to stage offsets and sizes. */
 #include "controller/admin/positions.h"
 #include <string.h>
-#include "controller/admin/staged_lines.h"
+#include "controller/admin/staging/staged_lines.h"
 #include "controller/kafka/znodes.h"
 #include "tests/fuzz/fuzz.h"
 

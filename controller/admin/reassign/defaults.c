@@ -1,6 +1,6 @@
 /* Warns of moves to a broker with worse defaults. A moved replica gets the defaults of its new broker, which may keep
  * fewer messages than those of the old brokers. */
-#include "controller/admin/protected_keys.h"
+#include "controller/admin/configs/protected_keys.h"
 #include "controller/admin/reassign/reassign.h"
 #include "controller/readers/fallback.h"
 #include "controller/readers/settings.h"

@@ -2,7 +2,7 @@
 #include "controller/admin/confirm/confirm.h"
 #include "controller/admin/confirm/held_writes.h"
 #include "controller/kafka/lookup.h"
-#include "controller/admin/protected_keys.h"
+#include "controller/admin/configs/protected_keys.h"
 #include "controller/namespace/schema.h"
 #include "fs/base/explain.h"
 #include "tests/unit/admin/admin_fixture.h"

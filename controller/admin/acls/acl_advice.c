@@ -1,0 +1,122 @@
+#include "controller/admin/acls/acl_advice.h"
+
+#include <arpa/inet.h>
+#include <string.h>
+#include "controller/kafka/znodes.h"
+#include "fs/base/text.h"
+
+static void check_resource(const struct acl_resource *r, struct plan *plan)
+{
+    if (r->pattern == PATTERN_LITERAL && strcmp(r->name, "*") == 0)
+        return;
+    if (strchr(r->name, '*'))
+        plan_warn(plan,
+                "* is a wildcard only as a whole literal name, so %s matches no other name. Prefixes go in "
+                "kafka-acl-extended/prefixed, without the *",
+                text_clip(r->name));
+    else if (r->type == ACL_RESOURCE_TOPIC && topic_name_why_bad(r->name))
+        plan_warn(plan, "no topic can be called %s, so this ACL matches nothing", text_clip(r->name));
+}
+
+/* A name can have spaces, commas and colons, as in User:CN=a b,OU=c:d. So only a known type begins another principal.
+ */
+static bool has_second_principal(const char *principal)
+{
+    size_t type_len = strcspn(principal, ":") + 1;
+    for (const char *at = principal + type_len; (at = strpbrk(at, " ,;"));) {
+        at++;
+        if (g_str_has_prefix(at, "User:") || g_str_has_prefix(at, "Group:") ||
+                g_ascii_strncasecmp(at, principal, type_len) == 0)
+            return true;
+    }
+    return false;
+}
+
+static void check_principal(const char *principal, struct plan *plan)
+{
+    const char *name = strchr(principal, ':') + 1;
+    const char *why = NULL;
+    if (!*name)
+        why = "it has no name";
+    else if (g_ascii_strncasecmp(principal, "User:", 5) == 0 && !g_str_has_prefix(principal, "User:"))
+        why = "the type is spelled User";
+    else if (g_ascii_isspace(*principal) || g_ascii_isspace(*name) || g_ascii_isspace(name[strlen(name) - 1]))
+        why = "the blank is part of the name";
+    else if (name[1] && g_str_has_suffix(name, "*"))
+        why = "* is a wildcard only as the whole name";
+    if (why)
+        plan_warn(plan, "the principal \"%s\" matches nobody: %s", text_clip(principal), why);
+    if (has_second_principal(principal))
+        plan_warn(plan,
+                "\"%s\" is one principal, so the entry applies to none of those that it lists: write one entry for "
+                "each",
+                text_clip(principal));
+}
+
+/* Returns an IPv6 address as InetAddress.getHostAddress() prints it, or NULL for any other text. */
+static char *java_spelling(const char *host)
+{
+    const char *start = host + (*host == '[');
+    g_autofree char *bare = g_strndup(start, strcspn(start, "]"));
+    struct in6_addr address;
+    if (inet_pton(AF_INET6, bare, &address) != 1)
+        return NULL;
+    const uint8_t *bytes = address.s6_addr;
+    if (IN6_IS_ADDR_V4MAPPED(&address))
+        return g_strdup_printf("%d.%d.%d.%d", bytes[12], bytes[13], bytes[14], bytes[15]);
+    GString *text = g_string_new(NULL);
+    for (size_t i = 0; i < sizeof address; i += 2)
+        g_string_append_printf(text, "%s%x", i > 0 ? ":" : "", bytes[i] * 256U + bytes[i + 1]);
+    return g_string_free(text, FALSE);
+}
+
+/* The table has the operations that kafka-acls.sh accepts for each resource type. Brokers store any operation. */
+static void check_operation(const struct acl_resource *r, int8_t operation, struct plan *plan)
+{
+    static const char *const supported[N_RESOURCE_TYPES] = {
+            [ACL_RESOURCE_TOPIC] = "All, Read, Write, Create, Delete, Alter, Describe, DescribeConfigs, AlterConfigs",
+            /* Group */ "All, Read, Delete, Describe, DescribeConfigs, AlterConfigs",
+            /* Cluster */ "All, Create, Alter, Describe, ClusterAction, DescribeConfigs, AlterConfigs, IdempotentWrite",
+            /* TransactionalId */ "All, Write, Describe, TwoPhaseCommit",
+            /* DelegationToken */ "All, Describe",
+            /* User */ "All, CreateTokens, DescribeTokens"};
+    const char *name = acl_operation_name(operation);
+    g_auto(GStrv) names = g_strsplit(supported[r->type], ", ", -1);
+    if (name && !g_strv_contains((const char *const *)names, name))
+        plan_warn(plan, "this type of resource has no operation %s, only: %s", name, supported[r->type]);
+}
+
+static void check_host(const char *host, struct plan *plan)
+{
+    g_autofree char *address = g_strndup(host, strcspn(host, "/"));
+    g_autofree char *spelled = java_spelling(host);
+    if (spelled && strcmp(spelled, host) != 0)
+        plan_warn(plan, "the host \"%s\" matches no client: Kafka compares addresses as text, and spells this one %s",
+                text_clip(host), spelled);
+    else if (strcmp(host, "*") != 0 && !g_hostname_is_ip_address(address))
+        plan_warn(plan, "the host \"%s\" matches no client: Kafka compares IP addresses", text_clip(host));
+}
+
+void acl_warn_of_unmatched(const struct acl_resource *r, const GArray *before, const GArray *after, struct plan *plan)
+{
+    for (guint i = 0; i < after->len; i++) {
+        const struct acl *acl = &g_array_index(after, struct acl, i);
+        if (acls_contain(before, acl))
+            continue;
+        check_resource(r, plan);
+        if (acl_is_principal(acl->principal))
+            check_principal(acl->principal, plan);
+        check_host(acl->host, plan);
+        check_operation(r, acl->operation, plan);
+    }
+}
+
+void acl_warn_of_dropped(const GArray *before, const GArray *after, struct plan *plan)
+{
+    for (guint i = 0; i < before->len; i++) {
+        const struct acl *acl = &g_array_index(before, struct acl, i);
+        g_autofree char *line = acls_contain(after, acl) ? NULL : acl_line(acl);
+        if (line)
+            plan_warn(plan, "the new value lacks this entry, so it is dropped: %s", line);
+    }
+}

@@ -1,0 +1,545 @@
+/* Altering the ACLs of one resource. */
+#include <errno.h>
+#include <string.h>
+#include "controller/admin/acls/acl_advice.h"
+#include "controller/admin/acls/acl_batch.h"
+#include "controller/admin/acls/acl_numbers.h"
+#include "controller/admin/acls/acl_review.h"
+#include "controller/admin/last_reads.h"
+#include "controller/admin/undo.h"
+#include "controller/admin/undo_script.h"
+#include "controller/admin/writer.h"
+#include "controller/config/node_name.h"
+#include "controller/kafka/znode_edits.h"
+#include "fs/base/text.h"
+#include "fs/tree/file_name.h"
+
+#define LAST_ENTRY "the last entry was removed, which opens the resource if allow.everyone.if.no.acl.found is set"
+#define REMOVE "--remove --force"
+
+struct acl_update {
+    const struct alter_acls *op;
+    const struct acl_resource *resource; /* with the name of its znode */
+    char *name, *path;                   /* `name` is the resource's name in Kafka */
+    struct tree_node node;
+    GArray *before, *after; /* struct acl */
+    GArray *listed;         /* `before` as the cluster lists it, without the changes of assume_names() */
+    bool has_numbers;       /* the cluster may list a name under a number (acl_numbers.h) */
+};
+
+/* Adds to `to` the entries of `some` that are neither in `to` nor in `except`. `some` and `except` may be NULL. */
+static void add_except(GArray *to, const GArray *some, const GArray *except)
+{
+    for (guint i = 0; some && i < some->len; i++) {
+        const struct acl *acl = &g_array_index(some, struct acl, i);
+        if (!acls_contain(to, acl) && !acls_contain(except, acl))
+            acls_add(to, acl);
+    }
+}
+
+/* Returns whether `some` has an entry with this permission that `others` lacks. */
+static bool has_extra(const GArray *some, const GArray *others, int8_t permission)
+{
+    for (guint i = 0; i < some->len; i++) {
+        const struct acl *acl = &g_array_index(some, struct acl, i);
+        if (acl->permission == permission && !acls_contain(others, acl))
+            return true;
+    }
+    return false;
+}
+
+static bool keeps_entries(const struct acl_update *u)
+{
+    return u->before->len == u->after->len && !has_extra(u->after, u->before, ACL_ALLOW) &&
+           !has_extra(u->after, u->before, ACL_DENY);
+}
+
+/* Returns a phrase that says how the dropped entries could let more clients in, or NULL if they cannot. */
+static const char *how_dropping_widens(const GArray *from, const GArray *to)
+{
+    if (has_extra(from, to, ACL_DENY))
+        return "drop a Deny entry";
+    if (from->len > 0 && to->len == 0)
+        return "drop the last entry, which opens the resource if allow.everyone.if.no.acl.found is set";
+    return NULL;
+}
+
+/* ---- Kafka's own commands ---- */
+
+static char *tool_command(struct mirror *m, const char *action, const struct acl_resource *r)
+{
+    static const char *const options[N_RESOURCE_TYPES] = {
+            NULL, NULL, "topic", "group", NULL, "transactional-id", "delegation-token", "user-principal"};
+    const struct dialect dialect = dialect_of(m);
+    g_autofree char *real = resource_real_name(&dialect, r->name);
+    g_autofree char *bootstrap = lookup_bootstrap_option(m), *name = text_shell_word(real);
+    g_autofree char *resource =
+            options[r->type] ? g_strdup_printf("--%s=%s", options[r->type], name) : g_strdup("--cluster");
+    return g_strdup_printf("kafka-acls.sh %s %s %s%s", bootstrap, action, resource,
+            r->pattern == PATTERN_PREFIXED ? " --resource-pattern-type=prefixed" : "");
+}
+
+static void append_commands(GString *out, const char *command, const GArray *some, const GArray *except)
+{
+    g_autoptr(GArray) acls = acls_decode(NULL);
+    add_except(acls, some, except);
+    for (guint i = 0; i < acls->len; i++) {
+        const struct acl *acl = &g_array_index(acls, struct acl, i);
+        const char *kind = acl->permission == ACL_DENY ? "deny" : "allow";
+        g_autofree char *principal = text_shell_word(acl->principal), *host = text_shell_word(acl->host);
+        g_string_append_printf(out, "%s%s --%s-principal=%s --%s-host=%s --operation=%s", out->len > 0 ? " && " : "",
+                command, kind, principal, kind, host, acl_operation_name(acl->operation));
+    }
+}
+
+/* Additions come first, so that the resource is never without entries in between. */
+static char *tool_commands(struct mirror *m, const struct acl_resource *r, const GArray *from, const GArray *to)
+{
+    g_autofree char *add = tool_command(m, "--add", r), *remove = tool_command(m, REMOVE, r);
+    GString *out = g_string_new(NULL);
+    append_commands(out, add, to, from);
+    append_commands(out, remove, from, to);
+    return g_string_free(out, FALSE);
+}
+
+/* ---- appended lines ---- */
+
+static bool is_plain_line(const char *entry)
+{
+    return g_regex_match_simple("^\\w+ \\w+ [!-~]+ \\w+:[ -\"$-~]*(?<! )\\z", entry, G_REGEX_RAW, 0);
+}
+
+/* Returns false if one of the entries cannot be written as a line. */
+static bool append_lines(GString *out, const char *sign, const GArray *some, const GArray *except)
+{
+    for (guint i = 0; i < some->len; i++) {
+        const struct acl *acl = &g_array_index(some, struct acl, i);
+        if (acls_contain(except, acl))
+            continue;
+        g_autofree char *entry = acl_line(acl), *line = g_strconcat(sign, entry, NULL), *word = text_shell_word(line);
+        if (!*acl->host || strchr(acl->host, ' ') || !is_plain_line(entry))
+            return false;
+        g_string_append_printf(out, " %s", word);
+    }
+    return true;
+}
+
+/* Returns the shell command that appends the difference as lines, additions first. Returns NULL if an entry cannot be
+ * written as a line. */
+static char *line_command(const char *path, const GArray *from, const GArray *to)
+{
+    g_autoptr(GString) lines = g_string_new(NULL);
+    g_autofree char *file = name_encode_path(path + 1), *word = text_shell_word(file);
+    bool possible = append_lines(lines, "", to, from) && append_lines(lines, "-", from, to);
+    return possible ? g_strdup_printf("printf '%%s\\n'%s >> %s", lines->str, word) : NULL;
+}
+
+/* Returns the command that appends the change as lines, with Kafka's own commands in a comment. If lines cannot make
+ * the change, it returns only Kafka's. */
+static char *prefer_lines(const char *path, const struct bytes *stored, const GArray *to, const char *tool)
+{
+    g_autoptr(GArray) from = acls_decode(stored);
+    g_autofree char *lines = from->len > 0 && acls_are_all(from, stored) ? line_command(path, from, to) : NULL;
+    return lines ? g_strdup_printf("%s # or: %s", lines, tool) : g_strdup(tool);
+}
+
+char *admin_acl_removal_command(struct mirror *m, const struct acl_resource *r)
+{
+    g_autofree char *path = acl_path(r), *tool = tool_command(m, REMOVE, r);
+    g_autoptr(Bytes) stored = path ? lookup_data(m, path) : NULL;
+    g_autoptr(GArray) none = acls_decode(NULL);
+    return prefer_lines(path, stored, none, tool);
+}
+
+/* Checks a write that names each change. Removing an entry that does not exist is an error, because a typo would
+ * otherwise leave the access in place unnoticed. */
+static void check_named(const struct acl_update *u, struct plan *plan)
+{
+    if (!acls_are_all(u->listed, u->node.now)) {
+        plan_refuse(plan, EINVAL,
+                "cannot change one entry, because the stored value is not a valid list of ACLs: replace the whole "
+                "value with >");
+        return;
+    }
+    for (guint i = 0; i < u->op->expected->len; i++) {
+        const struct acl *acl = &g_array_index(u->op->expected, struct acl, i);
+        if (acls_contain(u->before, acl))
+            continue;
+        g_autofree char *line = acl_line(acl);
+        plan_refuse(plan, ENOENT,
+                "nothing was changed, because this resource has no entry \"%s\": see .state/tables/acls",
+                text_clip(line));
+        return;
+    }
+    if (u->before->len > 0 && u->after->len == 0)
+        plan_warn(plan, LAST_ENTRY);
+    if (keeps_entries(u))
+        plan->type = PLAN_NOTHING;
+}
+
+/* ---- principals that are listed under numbers ---- */
+
+/* An entry that is removed by name may be listed under a number. Only the attempt to delete it can tell. */
+static void assume_names(struct acl_update *u, struct plan *plan)
+{
+    for (guint i = 0; u->op->expected && i < u->op->expected->len; i++) {
+        const struct acl *acl = &g_array_index(u->op->expected, struct acl, i);
+        guint candidates = acls_count_numbered(u->listed, acl);
+        if (candidates == 0 || acls_contain(u->before, acl))
+            continue;
+        acls_assume_named(u->before, acl);
+        if (candidates > 1)
+            plan_warn(plan, "the cluster lists %s under a number, so one of the entries with a number goes",
+                    text_clip(acl->principal));
+    }
+}
+
+/* Returns whether the numbered entry `listed` could be one that the write adds by name. */
+static bool is_added_by_name(const struct acl_update *u, const struct acl *listed)
+{
+    for (guint i = 0; u->has_numbers && i < u->after->len; i++) {
+        const struct acl *acl = &g_array_index(u->after, struct acl, i);
+        if (!acls_contain(u->before, acl) && acl_may_be_listed_as(acl, listed))
+            return true;
+    }
+    return false;
+}
+
+static bool changes_names(const struct acl_update *u)
+{
+    g_autoptr(GArray) changed = acls_decode(NULL);
+    add_except(changed, u->before, u->after);
+    add_except(changed, u->after, u->before);
+    for (guint i = 0; u->has_numbers && i < changed->len; i++)
+        if (acl_is_named(&g_array_index(changed, struct acl, i)))
+            return true;
+    return false;
+}
+
+/* ---- other clients' changes ---- */
+
+static bool removes_file(const struct acl_update *u)
+{
+    return u->op->replace && !u->op->add;
+}
+
+static void announce(const struct admin *a, const struct acl_update *u, struct plan *plan)
+{
+    g_autoptr(GHashTable) before = last_reads_acl_pairs(u->listed), after = last_reads_acl_pairs(u->after);
+    last_reads_begin_write(a, &(struct file_write){u->path, before, after, removes_file(u)}, plan);
+}
+
+static void warn_of_reverts(const struct admin *a, const struct acl_update *u, struct plan *plan)
+{
+    if (!u->op->replace || u->has_numbers) /* Under a number, the mount's own entry looks like another client's. */
+        return;
+    g_autoptr(GHashTable) before = last_reads_acl_pairs(u->listed), after = last_reads_acl_pairs(u->after);
+    const struct file_write write = {u->path, before, after, removes_file(u)};
+    g_autoptr(GArray) reverts = last_reads_find_reverts(a->last_reads, &write);
+    g_autofree char *name = name_encode_path(u->path + 1), *file = text_shell_word(name);
+    for (guint i = 0; i < reverts->len; i++) {
+        const struct revert *r = &g_array_index(reverts, struct revert, i);
+        g_autofree char *line = g_strconcat(r->value ? "" : "-", r->key, NULL), *word = text_shell_word(line);
+        g_autofree char *command = g_strdup_printf("printf '%%s\\n' %s >> %s", word, file);
+        g_autofree char *what = g_strdup_printf("the entry \"%s\"", text_clip(r->key));
+        revert_warn(r, what, r->value ? "added" : "removed", is_plain_line(r->key) ? command : NULL, plan);
+    }
+}
+
+/* ---- the operation ---- */
+
+/* Another order of the entries is no change. It still needs a step if an older step looks for the old order. */
+static bool needs_record(const struct admin *a, const struct acl_update *u)
+{
+    if (!keeps_entries(u) || u->after->len == 0 || !acls_are_all(u->listed, u->node.now))
+        return true;
+    g_autoptr(Bytes) old = acls_encode(&a->dialect, u->before), now = acls_encode(&a->dialect, u->after);
+    g_autofree char *file = name_encode_path(u->path + 1);
+    g_autoptr(GString) condition = g_string_new(NULL);
+    undo_require(condition, "has", file, old->data);
+    return !bytes_equal(old, now) && undo_script_mentions(a->undo, condition->str);
+}
+
+static void undo(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct acl_update *u = state;
+    if (u->op->temporary) {
+        undo_nothing(plan, "it was a temporary file");
+        return;
+    }
+    if (!needs_record(a, u))
+        return;
+    const char *widens = how_dropping_widens(u->after, u->before);
+    if (changes_names(u)) {
+        g_autofree char *commands = line_command(u->path, u->after, u->before);
+        undo_comment(plan, commands, "the cluster lists principals under numbers, so the old entries are not certain");
+        return;
+    }
+    if (widens) { /* the guard would refuse a write of the whole old value */
+        g_autofree char *commands = u->op->expected ? line_command(u->path, u->after, u->before) : NULL;
+        if (!commands)
+            commands = tool_commands(a->mirror, u->resource, u->after, u->before);
+        undo_comment(plan, commands, "it would %s", widens);
+        return;
+    }
+    g_autoptr(Bytes) old = acls_encode(&a->dialect, u->before), now = acls_encode(&a->dialect, u->after);
+    g_autofree char *line = g_strconcat(old->data, "\n", NULL), *file = name_encode_path(u->path + 1);
+    g_autofree char *command = undo_write_command(line, strlen(line), ">", file);
+    if (a->dialect.admin_api && u->after->len == 0 && u->resource->type != ACL_RESOURCE_TOPIC) {
+        /* The directory disappears with its last file. */
+        g_autofree char *parent = acl_parent(u->resource->type, u->resource->pattern), *write = command;
+        command = g_strdup_printf("mkdir -p %s && %s", parent + 1, write);
+    }
+    g_autoptr(GString) condition = g_string_new(NULL);
+    undo_require(condition, u->after->len > 0 ? "has" : "lacks", file, u->after->len > 0 ? now->data : "acls");
+    if (has_extra(u->before, u->after, ACL_ALLOW))
+        undo_comment(plan, command, "it would add an Allow entry");
+    else
+        undo_step(plan, condition->str, command);
+}
+
+void acl_add_undo(const struct admin *a, const struct acl_step *step, struct plan *plan)
+{
+    g_autofree char *path = acl_path(&step->resource);
+    struct acl_update u = {.op = &(struct alter_acls){.expected = step->before},
+            .resource = &step->resource,
+            .path = path,
+            .before = step->before,
+            .listed = step->before,
+            .after = step->after};
+    undo(a, &u, plan);
+}
+
+bool admin_refuse_acl_resource(
+        const struct admin *a, const struct acl_resource *r, const GArray *acls, struct plan *plan)
+{
+    if (!acl_has_wrong_cluster_name(r))
+        return false;
+    g_autofree char *path = acl_path(r);
+    g_autoptr(Bytes) stored = lookup_data(a->mirror, path);
+    g_autoptr(GArray) before = acls_decode(stored);
+    bool adds = has_extra(acls, before, ACL_ALLOW) || has_extra(acls, before, ACL_DENY);
+    if (adds)
+        plan_refuse(plan, EINVAL, "invalid name for the cluster resource: use kafka-acl/Cluster/kafka-cluster");
+    return adds;
+}
+
+static void prepare(const struct admin *a, void *state, struct plan *plan)
+{
+    struct acl_update *u = state;
+    char *why = NULL;
+    if (!tree_node_reread(a, u->path, &u->node, plan))
+        return;
+    int err = tree_unreadable(a->mirror, u->path, "ACLs, so entries could be lost", &why);
+    if (err != 0) {
+        plan_refuse_with(plan, err, why);
+        return;
+    }
+    u->before = acls_decode(u->node.now);
+    u->listed = acls_decode(u->node.now);
+    u->has_numbers = admin_facts(a).service.numbers_principals;
+    if (u->has_numbers)
+        assume_names(u, plan);
+    u->after = acls_decode(NULL);
+    add_except(u->after, u->op->replace ? NULL : u->before, u->op->remove);
+    add_except(u->after, u->op->add, NULL);
+    if (admin_refuse_acl_resource(a, u->resource, u->after, plan))
+        return;
+    if (u->op->expected)
+        check_named(u, plan);
+    else if (!u->node.exists && u->after->len == 0)
+        plan->type = PLAN_NOTHING;
+    if (!(a->checks_writes || u->op->expected) || u->op->temporary || plan->type != PLAN_TXN)
+        return;
+    acl_warn_of_unmatched(
+            &(struct acl_resource){u->resource->type, u->resource->pattern, u->name}, u->before, u->after, plan);
+    warn_of_reverts(a, u, plan);
+    if (!u->op->expected && !review_is_preview(a->write->review)) /* a preview already lists them */
+        acl_warn_of_dropped(u->before, u->after, plan);
+    for (guint i = 0; i < u->after->len; i++) {
+        const struct acl *acl = &g_array_index(u->after, struct acl, i);
+        if (!acls_contain(u->before, acl) && !writer_refuse_overlong(acl->principal, "a principal", plan))
+            writer_refuse_overlong(acl->host, "a host", plan);
+    }
+}
+
+static void guard(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct acl_update *u = state;
+    if (u->op->expected) /* Each change is named, so nothing is dropped by accident or because of a stale read. */
+        return;
+    const char *widens = u->op->temporary ? NULL : how_dropping_widens(u->before, u->after);
+    if (widens) {
+        g_autofree char *commands = tool_commands(a->mirror, u->resource, u->before, u->after);
+        g_autofree char *advice = prefer_lines(u->path, u->node.now, u->after, commands);
+        plan_refuse(plan, EPERM, "this would %s. If you mean that: %s", widens, advice);
+    } else if (!bytes_equal(u->node.shown, u->node.now)) {
+        plan_refuse(plan, EBUSY, "another client has changed these ACLs since the last poll: read the file again");
+    }
+    /* The tree has been refreshed, so a retry would pass this check. Later writes to the open file must fail too. */
+    plan->refusal = bytes_equal(u->node.shown, u->node.now) ? REFUSAL_PLAIN : REFUSAL_FINAL;
+}
+
+static void review(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct acl_update *u = state;
+    acl_review(a, u->resource, u->before, u->after);
+    /* Without the guard, writing a whole value or removing the file can also drop the last entry. */
+    if (u->before->len > 0 && u->after->len == 0)
+        plan_warn(plan, LAST_ENTRY);
+}
+
+/* ---- as znodes ---- */
+
+static void put_znodes(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct acl_update *u = state;
+    const struct zstat *seen = u->node.exists ? &u->node.seen : NULL;
+    const char *prefix;
+    struct bytes *notification = acl_notification(u->resource, &prefix);
+    announce(a, u, plan);
+    znode_create_parents(a->mirror, u->path, plan);
+    if (u->after->len > 0)
+        plan->result_op = znode_put(plan->txn, u->path, acls_encode(&a->dialect, u->after), seen);
+    else
+        txn_expect(plan->txn, txn_delete(plan->txn, u->path, -1), seen);
+    if (znode_create_parents(a->mirror, prefix, plan) && a->checks_writes)
+        plan_warn(plan, "no broker watches for ACL changes; they apply when brokers start with an authorizer");
+    txn_create(plan->txn, prefix, notification, CREATE_SEQUENTIAL);
+}
+
+/* ---- as CreateAcls and then DeleteAcls, so that the resource is never without entries in between ---- */
+
+static void create_acls(const struct admin *a, const struct acl_update *u, struct plan *plan)
+{
+    g_autoptr(Request) r = request_new(&CreateAclsRequest_message, WITH_PATTERN_TYPES);
+    struct CreateAclsRequest *body = r->body;
+    for (guint i = 0; i < u->after->len; i++) {
+        const struct acl *acl = &g_array_index(u->after, struct acl, i);
+        if (!acls_contain(u->before, acl))
+            *wire_add(r->memory, body->Creations) = (struct CreateAclsRequest_AclCreation){u->resource->type, u->name,
+                    u->resource->pattern, acl->principal, acl->host, acl->operation, acl->permission};
+    }
+    if (body->Creations.n > 0)
+        writer_send(a, TO_CONTROLLER, r, (size_t)body->Creations.n, NULL, plan);
+}
+
+/* A filter names every field, so it matches one entry. */
+static void add_filter(Request *r, const struct acl_update *u, const struct acl *acl)
+{
+    *wire_add(r->memory, ((struct DeleteAclsRequest *)r->body)->Filters) =
+            (struct DeleteAclsRequest_DeleteAclsFilter){u->resource->type, u->name, u->resource->pattern,
+                    acl->principal, acl->host, acl->operation, acl->permission};
+}
+
+/* The cluster reports no error for a filter that matches nothing. This function does, because the access would stay. */
+static void delete_by_name(const struct admin *a, const struct acl_update *u, const struct acl *acl, struct plan *plan)
+{
+    g_autoptr(Request) r = request_new(&DeleteAclsRequest_message, WITH_PATTERN_TYPES);
+    add_filter(r, u, acl);
+    g_autoptr(GArray) results = writer_call(a, TO_CONTROLLER, r, 1, NULL, plan);
+    g_autofree char *line = acl_line(acl);
+    bool has_no_match = results->len == 1 && g_array_index(results, struct result, 0).code == KERR_NONE;
+    if (has_no_match)
+        outcome_failed(a, plan, ENOENT,
+                "this resource has no entry \"%s\", also not under a number: see .state/tables/acls", text_clip(line));
+    for (guint i = 0; !has_no_match && i < results->len; i++)
+        writer_result(a, r, &g_array_index(results, struct result, i), NULL, plan);
+}
+
+static void delete_acls(const struct admin *a, const struct acl_update *u, struct plan *plan)
+{
+    g_autoptr(Request) r = request_new(&DeleteAclsRequest_message, WITH_PATTERN_TYPES);
+    const struct DeleteAclsRequest *body = r->body;
+    bool may_delete_added = false;
+    for (guint i = 0; i < u->before->len && plan->type != PLAN_REFUSE; i++) {
+        const struct acl *acl = &g_array_index(u->before, struct acl, i);
+        if (acls_contain(u->after, acl))
+            continue;
+        may_delete_added |= is_added_by_name(u, acl);
+        if (acls_contain(u->listed, acl))
+            add_filter(r, u, acl);
+        else
+            delete_by_name(a, u, acl, plan);
+    }
+    if (body->Filters.n == 0 || plan->type == PLAN_REFUSE)
+        return;
+    writer_send(a, TO_CONTROLLER, r, (size_t)body->Filters.n, NULL, plan);
+    if (!may_delete_added)
+        return;
+    create_acls(a, u, plan);
+    if (plan->type != PLAN_REFUSE)
+        plan_warn(plan, "the cluster lists principals under numbers, so an entry that was written by name in place of "
+                        "its number was absent for a moment");
+}
+
+static bool shows_entry(const struct acl_update *u, const GArray *now, const struct acl *acl)
+{
+    bool is_wanted = acls_contain(u->after, acl);
+    if (!u->has_numbers)
+        return acls_contain(now, acl) == is_wanted;
+    if (is_wanted)
+        return acls_contain(now, acl) || acls_count_numbered(now, acl) > 0 || acls_contain(u->listed, acl);
+    if (!acls_contain(u->listed, acl))
+        return acls_count_numbered(now, acl) != acls_count_numbered(u->listed, acl);
+    return !acls_contain(now, acl) || is_added_by_name(u, acl);
+}
+
+static bool shows_acls(struct mirror *m, const void *arg)
+{
+    const struct acl_update *u = arg;
+    g_autoptr(Bytes) data = lookup_data(m, u->path);
+    g_autoptr(GArray) now = acls_decode(data);
+    const GArray *sides[] = {u->before, u->after};
+    for (size_t side = 0; side < G_N_ELEMENTS(sides); side++)
+        for (guint i = 0; i < sides[side]->len; i++)
+            if (!shows_entry(u, now, &g_array_index(sides[side], struct acl, i)))
+                return false;
+    return true;
+}
+
+static void check_for_requests(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct acl_update *u = state;
+    g_autofree char *meant = u->before->len == 0 ? resource_meant_node(u->resource->name) : NULL;
+    g_autofree char *file = meant ? mirror_offer_path(a->mirror, meant) : NULL;
+    if (file) /* a Deny for the wrong resource would protect nothing */
+        plan_refuse(plan, EPERM,
+                "this name is only partly percent-encoded: use %s, or kafka-acls.sh if the %% is part of the name",
+                file);
+}
+
+static void send_requests(const struct admin *a, void *state, struct plan *plan)
+{
+    struct acl_update *u = state;
+    announce(a, u, plan);
+    create_acls(a, u, plan);
+    if (plan->type != PLAN_REFUSE)
+        delete_acls(a, u, plan);
+    admin_await_shown(a, u->path, shows_acls, u, plan);
+    last_reads_end_requests(a, u->path, plan);
+    if (plan->type == PLAN_REFUSE) { /* undo starts from the part that was applied */
+        g_autoptr(Bytes) now = lookup_data(a->mirror, u->path);
+        g_array_unref(u->after);
+        u->after = acls_decode(now);
+    }
+}
+
+void admin_alter_acls(const struct admin *a, const struct alter_acls *op, struct plan *ret)
+{
+    static const struct operation type = {.prepare = prepare,
+            .guard = guard,
+            .review = review,
+            .znodes.execute = put_znodes,
+            .requests = {.validate = check_for_requests, .execute = send_requests},
+            .undo = undo};
+    struct acl_update u = {.op = op, .resource = &op->resource, .path = acl_path(&op->resource)};
+    u.name = resource_real_name(&a->dialect, op->resource.name);
+    admin_run(a, &type, &u, ret);
+    g_clear_pointer(&u.before, g_array_unref);
+    g_clear_pointer(&u.listed, g_array_unref);
+    g_clear_pointer(&u.after, g_array_unref);
+    tree_node_clear(&u.node);
+    g_free(u.name);
+    g_free(u.path);
+}

@@ -1,8 +1,0 @@
-#pragma once
-/* Warns of the side effects of a valid config write. */
-#include "controller/admin/configs.h"
-
-/* Warns of each change of another client that a replacement of the file takes back. */
-void config_warn_of_reverts(const struct admin *a, const struct entity_update *u, struct plan *plan);
-/* Warns if the write takes the throttle from a move, or sets a rate of 0. It blocks on a polled cluster. */
-void config_warn_of_throttles(const struct admin *a, const struct entity_update *u, struct plan *plan);

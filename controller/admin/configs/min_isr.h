@@ -1,0 +1,19 @@
+#pragma once
+/*
+ * Keeps a write of min.insync.replicas from leaving partitions offline unnoticed.
+ *
+ * Each metadata record for this key makes KRaft clear the eligible leader replicas: those of the topic, or those of all
+ * topics if the config is a broker's. An offline partition then stays offline when its brokers return. For a broker's
+ * config, Kafka writes the record even if the value is the same.
+ */
+#include "controller/admin/configs/configs.h"
+
+#define MIN_ISR "min.insync.replicas"
+
+/* Returns whether the write repeats the value that the entity already has. The key is then not sent. */
+bool min_isr_is_repeated(const struct entity_update *u);
+/* Warns of the partitions that the write would leave offline, and tells the review. It blocks. */
+void min_isr_check_offline(const struct admin *a, const struct entity_update *u, struct plan *plan);
+/* The check above ignores a missing key while a file is incomplete, because a later line may set it. Call this once
+ * such an incomplete write is known to be held, since it then removes the key. */
+void min_isr_check_dropped(const struct admin *a, const struct entity_update *u, struct plan *plan);

@@ -1,0 +1,308 @@
+#include "controller/admin/configs/stopped_clients.h"
+
+#include <inttypes.h>
+#include <string.h>
+#include "controller/admin/configs/min_isr.h"
+#include "controller/readers/broker_reads.h"
+#include "controller/readers/disk_space.h"
+#include "controller/readers/fallback.h"
+#include "fs/base/text.h"
+#include "fs/tree/path.h"
+
+#define CORDONED_LOG_DIRS "cordoned.log.dirs"
+
+static int64_t number_of(const char *value)
+{
+    return value ? g_ascii_strtoll(value, NULL, 10) : 0;
+}
+
+/* An incomplete file lacks the keys of its later lines, which is no change. */
+static bool changes_key(const struct entity_update *u, const char *key)
+{
+    const char *value = g_hash_table_lookup(u->after, key);
+    return g_strcmp0(value, g_hash_table_lookup(u->before, key)) != 0 && (value || !u->op->validate_only);
+}
+
+static void bind_stop(const struct admin *a, const char *term)
+{
+    if (a->write->review)
+        review_bind(a->write->review, term, "yes");
+}
+
+/* ---- min.insync.replicas ---- */
+
+struct minimum_check {
+    const struct admin *admin;
+    const struct entity_update *update;
+    GHashTable
+            *minimums;  /* leader -> the minimum that the write gives its partitions, or 0 if the write has no effect */
+    GHashTable *silent; /* the set of the brokers that Kafka still counts as in sync, but that do not respond */
+    GArray *shortfalls; /* struct shortfall */
+};
+
+/* A partition with fewer in-sync replicas than the new minimum. */
+struct shortfall {
+    const char *topic;
+    int32_t partition;
+    int64_t minimum;
+    bool has_all; /* all its replicas are in sync, so the minimum is above the replication factor */
+};
+
+static bool has_own_minimum(struct mirror *m, int32_t broker)
+{
+    g_autofree char *path = g_strdup_printf("/config/brokers/%d", broker);
+    g_autoptr(Bytes) data = lookup_data(m, path);
+    g_autoptr(GHashTable) config = config_pairs(data);
+    return g_hash_table_contains(config, MIN_ISR);
+}
+
+/* The leader enforces the minimum, so its settings count. A removed key falls back to the next weaker level. */
+static int64_t read_minimum(const struct admin *a, const struct entity_update *u, int32_t leader)
+{
+    int32_t broker = -1;
+    bool of_topic = u->entity.kind == ENTITY_TOPIC, of_default = !of_topic && !path_number(u->entity.name, &broker);
+    const char *value = g_hash_table_lookup(u->after, MIN_ISR);
+    if (of_default || !value)
+        query_reread(a->write->query, "/config/brokers", NULL);
+    if (of_default ? has_own_minimum(a->mirror, leader) : !of_topic && broker != leader)
+        return 0;
+    if (value || !a->checks_writes)
+        return number_of(value);
+    __attribute__((cleanup(fallback_clear))) struct fallback f;
+    fallback_read(a->write->query, config_def_find(config_release(&a->dialect)->topic, MIN_ISR), leader, NULL, &f);
+    g_autofree char *fallback = fallback_stored(&f, of_topic ? LEVEL_OWN : of_default ? LEVEL_FILE : LEVEL_DEFAULT);
+    return number_of(fallback);
+}
+
+static int64_t minimum_under(const struct minimum_check *c, int32_t leader)
+{
+    if (!g_hash_table_contains(c->minimums, GINT_TO_POINTER(leader))) {
+        int64_t minimum = CLAMP(read_minimum(c->admin, c->update, leader), 0, INT32_MAX);
+        g_hash_table_insert(c->minimums, GINT_TO_POINTER(leader), GINT_TO_POINTER(minimum));
+    }
+    return GPOINTER_TO_INT(g_hash_table_lookup(c->minimums, GINT_TO_POINTER(leader)));
+}
+
+/* An offline partition has stopped its producers already. */
+static void check_topic(const struct minimum_check *c, const char *topic)
+{
+    struct mirror *m = c->admin->mirror;
+    g_autoptr(TopicAssignment) t = topic_assignment_read(m, topic, NULL);
+    for (guint k = 0; t && k < t->partitions->len; k++) {
+        const struct partition_assignment *p = &g_array_index(t->partitions, struct partition_assignment, k);
+        __attribute__((cleanup(leader_and_isr_clear))) struct leader_and_isr state = {0};
+        if (!lookup_partition_state(m, topic, p->partition, &state) || !lookup_is_registered(m, state.leader))
+            continue;
+        uint32_t in_sync = 0;
+        for (uint32_t i = 0; i < state.isr->n; i++)
+            in_sync += !g_hash_table_contains(c->silent, GINT_TO_POINTER(state.isr->id[i]));
+        const struct shortfall s = {topic, p->partition, minimum_under(c, state.leader), in_sync >= p->replicas->n};
+        if (in_sync > 0 && in_sync < s.minimum)
+            g_array_append_val(c->shortfalls, s);
+    }
+}
+
+static Request *ping_once(struct write_context *w, int32_t broker)
+{
+    if (!w->pings)
+        w->pings = g_hash_table_new(NULL, NULL);
+    if (!g_hash_table_contains(w->pings, GINT_TO_POINTER(broker)))
+        g_hash_table_insert(w->pings, GINT_TO_POINTER(broker), broker_ping(w->query, broker));
+    return g_hash_table_lookup(w->pings, GINT_TO_POINTER(broker));
+}
+
+/* A dead broker stays in the ISR until its session ends. If no broker responds, the fault is more likely on this
+ * host. */
+static void find_silent(const struct minimum_check *c, const GPtrArray *topics)
+{
+    g_autoptr(GArray) hosts = g_array_new(FALSE, FALSE, sizeof(int32_t));
+    g_autoptr(GHashTable) brokers = g_hash_table_new(NULL, NULL);
+    for (guint i = 0; i < topics->len; i++)
+        fallback_add_hosts(hosts, c->admin->mirror, topics->pdata[i]);
+    g_autoptr(GPtrArray) pings = g_ptr_array_new();
+    for (guint i = 0; c->admin->write->query->facts.remote_brokers && i < hosts->len; i++) {
+        int32_t id = g_array_index(hosts, int32_t, i);
+        if (g_hash_table_add(brokers, GINT_TO_POINTER(id)))
+            g_ptr_array_add(pings, ping_once(c->admin->write, id));
+    }
+    brokers_find_silent(pings, c->silent);
+    if (g_hash_table_size(c->silent) == pings->len)
+        g_hash_table_remove_all(c->silent);
+}
+
+/* A broker's value does not apply to a topic that has its own. An override that cannot be read counts as absent. */
+static void drop_overridden(const struct minimum_check *c)
+{
+    g_autoptr(GHashTable) names = g_hash_table_new(g_str_hash, g_str_equal);
+    for (guint i = 0; i < c->shortfalls->len; i++)
+        g_hash_table_add(names, (char *)g_array_index(c->shortfalls, struct shortfall, i).topic);
+    g_autoptr(GPtrArray) topics = text_sorted_keys(names);
+    g_autoptr(GHashTable) overrides =
+            query_reread_overrides(c->admin->write->query, topics, (const char *[]){MIN_ISR, NULL}, NULL);
+    guint kept = 0;
+    for (guint i = 0; i < c->shortfalls->len; i++) {
+        const struct shortfall s = g_array_index(c->shortfalls, struct shortfall, i);
+        GHashTable *config = g_hash_table_lookup(overrides, s.topic);
+        if (!config || !g_hash_table_contains(config, MIN_ISR))
+            g_array_index(c->shortfalls, struct shortfall, kept++) = s;
+    }
+    g_array_set_size(c->shortfalls, kept);
+}
+
+/* From Kafka 3.7 on, a leader demands at most as many in-sync replicas as the partition has replicas. */
+static void warn_of_minimum(
+        const struct admin *a, int64_t minimum, const char *partitions, bool has_all, struct plan *plan)
+{
+    if (a->write->review)
+        a->write->review->is_risky = true;
+    plan_warn(plan, MIN_ISR " (%" PRId64 ") is above the %s of %s, so producers with acks=all fail%s", minimum,
+            has_all ? "replication factor" : "in-sync replicas", partitions,
+            has_all ? ", or get fewer copies than they expect" : " until more replicas are in sync");
+}
+
+static void tell_shortfalls(const struct minimum_check *c, bool has_all, struct plan *plan)
+{
+    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
+    int64_t minimum = 0;
+    for (guint i = 0; i < c->shortfalls->len; i++) {
+        const struct shortfall *s = &g_array_index(c->shortfalls, struct shortfall, i);
+        if (s->has_all != has_all)
+            continue;
+        g_autofree char *term = g_strdup_printf("whether %s-%d has enough %sreplicas for its producers", s->topic,
+                s->partition, has_all ? "" : "in-sync ");
+        bind_stop(c->admin, term);
+        minimum = MAX(minimum, s->minimum);
+        g_ptr_array_add(names, partition_name(s->topic, s->partition));
+    }
+    g_autofree char *list = review_partitions(names, REVIEW_MAX_PARTITIONS);
+    if (names->len > 0)
+        warn_of_minimum(c->admin, minimum, list, has_all, plan);
+}
+
+static void check_minimum(const struct admin *a, const struct entity_update *u, struct plan *plan)
+{
+    const char *value = g_hash_table_lookup(u->after, MIN_ISR);
+    if (!changes_key(u, MIN_ISR) || (value && number_of(value) <= 1))
+        return;
+    bool of_topic = u->entity.kind == ENTITY_TOPIC;
+    g_autofree char *why = NULL;
+    if (!of_topic && query_reread(a->write->query, "/brokers/topics", &why) != 0) /* A topic is read with its config. */
+        plan_warn(plan, "it is unknown whether " MIN_ISR " stops producers: %s", why);
+    g_autoptr(GPtrArray) topics = of_topic ? NULL : mirror_children(a->mirror, "/brokers/topics");
+    g_autoptr(GHashTable) minimums = g_hash_table_new(NULL, NULL), silent = g_hash_table_new(NULL, NULL);
+    g_autoptr(GArray) shortfalls = g_array_new(FALSE, FALSE, sizeof(struct shortfall));
+    const struct minimum_check c = {a, u, minimums, silent, shortfalls};
+    if (!topics)
+        topics = g_ptr_array_new();
+    if (of_topic)
+        g_ptr_array_add(topics, u->entity.name);
+    g_ptr_array_sort(topics, text_compare);
+    find_silent(&c, topics);
+    for (guint i = 0; i < topics->len; i++)
+        check_topic(&c, topics->pdata[i]);
+    if (!of_topic)
+        drop_overridden(&c);
+    tell_shortfalls(&c, /* has_all= */ false, plan);
+    tell_shortfalls(&c, /* has_all= */ true, plan);
+}
+
+void warn_of_new_topic_minimum(
+        const struct admin *a, const struct create_topic *op, GHashTable *config, struct plan *plan)
+{
+    g_autoptr(TopicAssignment) t = NULL;
+    int64_t factor = op->replication_factor, minimum = number_of(g_hash_table_lookup(config, MIN_ISR));
+    if (topic_assignment_decode(op->assignment, &t, NULL) && t->partitions->len > 0)
+        factor = g_array_index(t->partitions, struct partition_assignment, 0).replicas->n;
+    if (factor > 0 && minimum > factor)
+        warn_of_minimum(a, minimum, op->name, /* has_all= */ true, plan);
+}
+
+/* ---- cordoned.log.dirs ---- */
+
+/* `told` is the broker's response to DescribeLogDirs, or NULL. */
+static bool names_all_dirs(const char *value, const struct DescribeLogDirsResponse *told)
+{
+    g_auto(GStrv) names = g_strsplit(value, ",", -1);
+    for (char **name = names; *name; name++)
+        g_strstrip(*name);
+    if (g_strv_contains((const char *const *)names, "*"))
+        return true;
+    for (int32_t k = 0; told && k < told->Results.n; k++) {
+        const struct DescribeLogDirsResponse_DescribeLogDirsResult *dir = &told->Results.items[k];
+        if (dir->ErrorCode == KERR_NONE && !g_strv_contains((const char *const *)names, dir->LogDir))
+            return false;
+    }
+    return told != NULL;
+}
+
+/* Returns how many running brokers would still take new replicas, or -1 if the write leaves this one open. */
+static int count_open_brokers(const struct admin *a, int32_t cordoned, const char *value)
+{
+    struct query *q = a->write->query;
+    g_autoptr(GArray) ids = lookup_brokers(a->mirror);
+    g_autoptr(GPtrArray) requests = g_ptr_array_new();
+    g_autoptr(Space) space = space_new();
+    const struct DescribeLogDirsResponse *own = NULL;
+    for (guint i = 0; q->facts.remote_brokers && i < ids->len; i++)
+        g_ptr_array_add(requests, broker_ask_log_dirs(q, g_array_index(ids, int32_t, i)));
+    for (guint i = 0; i < requests->len; i++) {
+        const struct DescribeLogDirsResponse *told = disk_space_receive(q, requests->pdata[i], space);
+        if (g_array_index(ids, int32_t, i) == cordoned)
+            own = told;
+    }
+    if (!names_all_dirs(value, own))
+        return -1;
+    int open = 0;
+    for (guint i = 0; i < ids->len; i++) {
+        int32_t id = g_array_index(ids, int32_t, i);
+        open += id != cordoned && !admin_is_cordoned(a, space, id);
+    }
+    return open;
+}
+
+static void check_cordon(const struct admin *a, const struct entity_update *u, struct plan *plan)
+{
+    const char *value = g_hash_table_lookup(u->after, CORDONED_LOG_DIRS);
+    int32_t broker;
+    if (!value || !changes_key(u, CORDONED_LOG_DIRS) || !path_number(u->entity.name, &broker))
+        return;
+    int open = count_open_brokers(a, broker, value);
+    int64_t factor = 1; /* If the default is unknown, a topic needs at least one broker. */
+    if (open > 0)
+        admin_default_replication_factor(a, &factor, NULL);
+    if (open < 0 || open >= factor)
+        return;
+    bind_stop(a, "whether enough brokers take new replicas");
+    if (open == 0)
+        plan_warn(plan, "every running broker is now cordoned, so nobody can create a topic or add a partition");
+    else
+        plan_warn(plan,
+                "only %d running broker%s not cordoned, so nobody can create a topic with the default replication "
+                "factor (%" PRId64 ")",
+                open, open == 1 ? " is" : "s are", factor);
+}
+
+/* ---- max.connections ---- */
+
+/* The key can have a listener's prefix. */
+static void check_connections(const struct entity_update *u, struct plan *plan)
+{
+    g_autoptr(GPtrArray) keys = config_changed_keys(u->before, u->after);
+    for (guint i = 0; i < keys->len; i++) {
+        const char *key = keys->pdata[i], *value = g_hash_table_lookup(u->after, key);
+        if (g_str_has_suffix(key, "max.connections") && value && number_of(value) == 0)
+            plan_warn(plan, "%s=0 lets no new client connect, which can include this mount", text_clip(key));
+    }
+}
+
+void warn_of_stopped_clients(const struct admin *a, const struct entity_update *u, struct plan *plan)
+{
+    if (u->op->validate_only && !a->write->review) /* The whole value follows, and gets the warnings. */
+        return;
+    if (u->entity.kind == ENTITY_TOPIC || u->entity.kind == ENTITY_BROKER)
+        check_minimum(a, u, plan);
+    if (u->entity.kind == ENTITY_BROKER) {
+        check_cordon(a, u, plan);
+        check_connections(u, plan);
+    }
+}

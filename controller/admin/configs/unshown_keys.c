@@ -1,0 +1,52 @@
+#include "controller/admin/configs/unshown_keys.h"
+
+#include "controller/kafka/lookup.h"
+#include "controller/readers/settings.h"
+#include "fs/base/text.h"
+
+static void check_topic(const struct admin *a, const struct entity_update *u, const GPtrArray *keys,
+        GHashTable *unshown, struct plan *plan)
+{
+    const struct DescribeConfigsResponse *described = settings_of_topic(a->write->query, u->entity.name);
+    for (guint i = 0; described && i < keys->len; i++) {
+        const struct config_def *def = config_entity_def(&u->entity, keys->pdata[i]);
+        if ((def && def->internal) || settings_have_key(described, keys->pdata[i]))
+            continue;
+        g_hash_table_add(unshown, g_strdup(keys->pdata[i]));
+        plan_warn(plan, "the cluster accepted %s and dropped it, so it has no effect: its topics have no such key",
+                text_clip(keys->pdata[i]));
+    }
+}
+
+/* Finds out whether the cluster describes only a few broker keys. It asks for a key that every Kafka release has,
+ * because the written key may be a plugin's, which is described only once it is set. */
+static void check_brokers(const struct admin *a, const GPtrArray *keys, GHashTable *unshown, struct plan *plan)
+{
+    static const char *const usual[] = {"log.cleaner.threads", NULL};
+    struct query *q = a->write->query;
+    g_autoptr(GHashTable) effective = config_pairs(NULL), in_file = config_pairs(NULL);
+    if (settings_describe(q, q->readers->polled_broker, usual, effective, in_file, NULL) != EOPNOTSUPP)
+        return;
+    for (guint i = 0; i < keys->len; i++) {
+        g_hash_table_add(unshown, g_strdup(keys->pdata[i]));
+        plan_warn(plan,
+                "the cluster accepted %s, but describes only a few keys of its brokers, so this file may never show it",
+                text_clip(keys->pdata[i]));
+    }
+}
+
+void find_unshown_keys(const struct admin *a, const struct entity_update *u, GHashTable *unshown, struct plan *plan)
+{
+    g_autoptr(Bytes) data = lookup_data(a->mirror, u->path);
+    g_autoptr(GHashTable) shown = config_pairs(data);
+    g_autoptr(GPtrArray) keys = text_sorted_keys(u->after);
+    for (guint i = keys->len; i-- > 0;)
+        if (g_hash_table_contains(shown, keys->pdata[i]) || g_hash_table_contains(unshown, keys->pdata[i]))
+            g_ptr_array_remove_index(keys, i);
+    if (keys->len == 0 || plan->type != PLAN_TXN)
+        return;
+    if (u->entity.kind == ENTITY_TOPIC)
+        check_topic(a, u, keys, unshown, plan);
+    else if (u->entity.kind == ENTITY_BROKER)
+        check_brokers(a, keys, unshown, plan);
+}

@@ -1,0 +1,114 @@
+/* Telling a hosted cluster which members a group has. */
+#include <errno.h>
+#include <string.h>
+#include "controller/admin/groups/group_change.h"
+#include "controller/admin/staging/staged_lines.h"
+#include "controller/admin/staging/staging.h"
+#include "controller/readers/groups.h"
+#include "controller/readers/stored_groups.h"
+
+#define LIVE_ADVICE "The members of this one are its running consumers"
+
+struct staging {
+    const char *name; /* of the group's directory */
+    const char *text;
+    struct query *query;
+    struct member_lines lines;
+    group_members changed; /* with numbers in place of ALL_PARTITIONS */
+};
+
+/* ---- one member ---- */
+
+/* Returns the member's line in the `members` file, in the query's memory. */
+static const char *line_of(struct query *q, struct group_member *m)
+{
+    g_autoptr(GString) line = g_string_new(NULL);
+    group_append_members(&(struct group){.members = {.items = m, .n = 1}}, line);
+    return query_format(q, "%s", line->str);
+}
+
+/* Adds the partitions that `p` names, which must exist. A typo would otherwise stage a member that consumes nothing,
+ * and a test that relies on that member would prove nothing. */
+static void add_existing(struct query *q, const struct group_partition *p, group_partitions *list)
+{
+    g_autoptr(TopicAssignment) t = topic_assignment_read(q->tree, p->topic, NULL);
+    if (!lookup_topic_exists(q->tree, p->topic))
+        query_fail(q, ENOENT, "topic %s does not exist", p->topic);
+    else if (!t || t->partitions->len == 0)
+        query_fail(q, ENOENT, "topic %s has no partitions yet", p->topic);
+    else if (p->partition != ALL_PARTITIONS && !topic_assignment_find(t, p->partition))
+        query_fail(q, ENOENT, "topic %s has no partition %d", p->topic, p->partition);
+    for (guint k = 0; t && k < t->partitions->len; k++) {
+        int32_t partition = g_array_index(t->partitions, struct partition_assignment, k).partition;
+        if (p->partition == ALL_PARTITIONS || p->partition == partition)
+            group_partitions_add(q->memory, list, p->topic, partition);
+    }
+}
+
+static void add_change(struct staging *s, const struct group_member *m)
+{
+    struct group_member *changed = wire_add(s->query->memory, s->changed);
+    *changed = (struct group_member){.id = m->id, .client = m->client, .host = m->host};
+    WIRE_FOREACH (p, m->assigned)
+        add_existing(s->query, p, &changed->assigned);
+}
+
+/* Skips unchanged lines, so that the file can be written back even after one of its topics has been deleted. */
+static void find_changes(struct staging *s, const struct group *g)
+{
+    WIRE_FOREACH (m, s->lines.members) {
+        struct group_member *old = s->lines.removes_all ? NULL : group_find_member(&g->members, m->id);
+        bool is_unchanged = old && strcmp(line_of(s->query, old), line_of(s->query, m)) == 0;
+        /* After a changed line, an unchanged one counts too, because it can take a partition back from another
+         * member. */
+        if (!is_unchanged || s->changed.n > 0)
+            add_change(s, m);
+    }
+}
+
+/* ---- the steps ---- */
+
+static void prepare(const struct admin *a, void *state, struct plan *plan)
+{
+    struct staging *s = state;
+    char *why = NULL;
+    if (staging_refuses_live(a, "members", LIVE_ADVICE, plan))
+        return;
+    if (!member_lines_parse(s->query->memory, s->text, &s->lines, &why)) {
+        plan_refuse_with(plan, EINVAL, why);
+        return;
+    }
+    const struct group *g = read_group(s->query, s->name, /* offsets= */ false);
+    if (g)
+        find_changes(s, g);
+    if (query_refuses(s->query, plan) || !g)
+        return;
+    AUTO_TREE_EDIT edit = tree_edit_begin(a->mirror, plan->txn);
+    if (s->lines.removes_all)
+        stored_members_remove(&edit, g->id);
+    stored_members_put(&edit, g, &s->changed);
+    if (s->changed.n > 0)
+        group_change_stores(a, s->name, plan);
+}
+
+static void review(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct staging *s = state;
+    struct review *r = a->write->review;
+    if (s->lines.removes_all)
+        review_claim(r, a->write->request->path, NULL);
+    WIRE_FOREACH (m, s->lines.members)
+        review_claim(r, a->write->request->path, m->id);
+    if (plan->type != PLAN_TXN)
+        return;
+    review_bind(r, "the lines", "%s", s->text);
+    if (s->lines.removes_all)
+        review_change(r, "removes the members of group %s", s->name);
+    if (s->changed.n > 0)
+        review_change(r, "stages %d member%s of group %s", s->changed.n, s->changed.n == 1 ? "" : "s", s->name);
+}
+
+void admin_stage_members(const struct admin *a, const char *group, const char *text, struct plan *ret)
+{
+    staging_run(a, prepare, review, &(struct staging){.name = group, .text = text, .query = a->write->query}, ret);
+}

@@ -1,0 +1,40 @@
+#include "controller/admin/staging/staging.h"
+
+#include <errno.h>
+#include "controller/admin/record.h"
+#include "controller/admin/undo.h"
+
+bool staging_refuses_live(const struct admin *a, const char *what, const char *advice, struct plan *plan)
+{
+    bool is_live = admin_facts(a).remote_brokers;
+    if (is_live)
+        plan_refuse(plan, EPERM, "only a hosted cluster can be told which %s to report. %s", what, advice);
+    return is_live;
+}
+
+static void validate(const struct admin *a, void *state, struct plan *plan)
+{
+    if (plan->txn->n_ops == 0)
+        plan->type = PLAN_NOTHING;
+}
+
+/* Staged values are not undone. They set up a rehearsal, in which the undo script itself may be tried. */
+static void undo(const struct admin *a, void *state, struct plan *plan)
+{
+    undo_nothing(plan, "staged values stay");
+    plan->record->alters_cluster = true;
+}
+
+static void keep_transaction(const struct admin *a, void *state, struct plan *plan)
+{
+}
+
+void staging_run(const struct admin *a, operation_step *prepare, operation_step *review, void *state, struct plan *ret)
+{
+    const struct operation type = {.prepare = prepare,
+            .review = review,
+            .znodes = {.validate = validate, .execute = keep_transaction},
+            .requests = {.execute = keep_transaction},
+            .undo = undo};
+    admin_run(a, &type, state, ret);
+}

@@ -1,0 +1,156 @@
+#include "controller/admin/topics/bare_topics.h"
+
+#include "controller/kafka/lookup.h"
+#include "fs/base/sleeper.h"
+#include "fs/base/text.h"
+#include "fs/base/worker.h"
+#include "fs/tree/path.h"
+
+#define TOPICS "/brokers/topics"
+
+enum { PATIENCE_US = 2 * G_USEC_PER_SEC };
+
+struct bare_topics {
+    struct mirror *mirror;
+    struct journal *errors;
+    bool is_polled;
+    struct worker *timer;
+
+    pthread_mutex_t lock; /* protects all below */
+    struct sleeper sleeper;
+    GHashTable *names; /* the set of the topics that mkdir has made, and that may still be bare */
+    unsigned writes;   /* how many writes to topics have begun and not ended */
+    int64_t due_us;
+    bool is_timing, is_closing;
+};
+
+/* ---- the warning ---- */
+
+/* The directory may have been removed since, or another client may have created the topic. */
+static void warn_if_bare(const struct bare_topics *b, const char *name)
+{
+    if (!lookup_topic_is_bare(b->mirror, name) || lookup_topic_is_marked(b->mirror, name))
+        return;
+    g_autofree char *path = path_join(TOPICS, name), *word = text_shell_word(name);
+    const char *state = b->is_polled ? "nothing was created in the cluster, because a topic needs a partition: this "
+                                       "directory exists only in the mount"
+                                     : "this directory is not a topic yet, because a topic needs a partition. Its "
+                                       "JSON goes in its file .data";
+    journal_error(b->errors, 0, path, "%s. To create the topic: mkdir -p brokers/topics/%s/partitions/0", state, word);
+}
+
+/* The lock stays held, so that a reader of `.state/settled` also waits for a warning that the timer is giving. */
+static void warn_locked(struct bare_topics *b)
+{
+    g_autoptr(GPtrArray) names = text_sorted_keys(b->names);
+    for (guint i = 0; i < names->len; i++)
+        warn_if_bare(b, names->pdata[i]);
+    g_hash_table_remove_all(b->names);
+}
+
+void bare_topics_warn(struct bare_topics *b)
+{
+    pthread_mutex_lock(&b->lock);
+    warn_locked(b);
+    pthread_mutex_unlock(&b->lock);
+}
+
+static void warn_after_pause(void *bare_topics, GPtrArray *unused)
+{
+    struct bare_topics *b = bare_topics;
+    pthread_mutex_lock(&b->lock);
+    while (!b->is_closing && g_hash_table_size(b->names) > 0) {
+        int64_t now_us = g_get_monotonic_time();
+        int64_t wait_us = b->writes > 0 ? PATIENCE_US : b->due_us - now_us;
+        if (wait_us > 0)
+            sleeper_wait(&b->sleeper, &b->lock, now_us + wait_us);
+        else
+            warn_locked(b);
+    }
+    b->is_timing = false;
+    pthread_mutex_unlock(&b->lock);
+}
+
+/* ---- writes ---- */
+
+static bool is_followed(const struct bare_topics *b, const struct request *r)
+{
+    const char *path = r->new_path ? r->new_path : r->path;
+    return b && r->context != CONTEXT_STATE && path_is_under(path, TOPICS);
+}
+
+void bare_topics_begin_write(struct bare_topics *b, const struct request *r)
+{
+    if (!is_followed(b, r))
+        return;
+    pthread_mutex_lock(&b->lock);
+    b->writes++;
+    pthread_mutex_unlock(&b->lock);
+}
+
+static void end_write(void *bare_topics, enum txn_fate unused)
+{
+    struct bare_topics *b = bare_topics;
+    pthread_mutex_lock(&b->lock);
+    b->writes--;
+    b->due_us = g_get_monotonic_time() + PATIENCE_US;
+    pthread_mutex_unlock(&b->lock);
+}
+
+/* If the timer's thread cannot start, the warning still comes with `.state/settled` or at the unmount. */
+static void note(struct bare_topics *b, const char *topic)
+{
+    pthread_mutex_lock(&b->lock);
+    g_hash_table_add(b->names, g_strdup(topic));
+    if (!b->is_timing)
+        b->is_timing = worker_add(b->timer, b) == 0;
+    pthread_mutex_unlock(&b->lock);
+}
+
+void bare_topics_follow_plan(struct bare_topics *b, const struct request *r, struct plan *plan)
+{
+    if (!is_followed(b, r))
+        return;
+    const char *topic = r->type == REQ_MKDIR ? path_child_of(r->path, TOPICS) : NULL;
+    bool asks_for_znode = r->raw && !b->is_polled;
+    if (topic && plan->type == PLAN_TXN && !asks_for_znode)
+        note(b, topic);
+    plan_on_end(plan, end_write, b);
+}
+
+void bare_topics_forget(struct bare_topics *b, const char *topic)
+{
+    if (!b)
+        return;
+    pthread_mutex_lock(&b->lock);
+    g_hash_table_remove(b->names, topic);
+    pthread_mutex_unlock(&b->lock);
+}
+
+/* ---- creation and destruction ---- */
+
+struct bare_topics *bare_topics_new(struct mirror *mirror, struct journal *errors, bool is_polled)
+{
+    struct bare_topics *b = g_new(struct bare_topics, 1);
+    *b = (struct bare_topics){.mirror = mirror,
+            .errors = errors,
+            .is_polled = is_polled,
+            .timer = worker_new("bare topics", warn_after_pause, b),
+            .names = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL)};
+    pthread_mutex_init(&b->lock, NULL);
+    sleeper_init(&b->sleeper);
+    return b;
+}
+
+void bare_topics_free(struct bare_topics *b)
+{
+    pthread_mutex_lock(&b->lock);
+    b->is_closing = true;
+    warn_locked(b);
+    sleeper_wake(&b->sleeper, &b->lock);
+    worker_free(b->timer);
+    sleeper_destroy(&b->sleeper);
+    pthread_mutex_destroy(&b->lock);
+    g_hash_table_unref(b->names);
+    g_free(b);
+}

@@ -1,0 +1,19 @@
+#pragma once
+/*
+ * A new topic keeps a config/topics/T that already exists. Kafka's own tools rely on that: they write the config first.
+ * But the config may also be left over from a topic whose znodes were removed by hand, and then it can expire the new
+ * topic's messages. So -o confirm holds the creation, unless this mount has written the keys in question.
+ */
+#include "controller/admin/configs/configs.h"
+
+/* The values that this mount has written for topics without partitions. Any thread may use it. */
+struct prepared_configs;
+struct prepared_configs *prepared_configs_new(void);
+/* Accepts NULL. */
+void prepared_configs_free(struct prepared_configs *p);
+
+/* Call this for each config write that is planned as a znode. */
+void inherited_config_note_write(const struct admin *a, const struct entity_update *u);
+/* Adds a loss to the review if the topic, which is getting its first partitions, inherits a harmful value. It asks the
+ * brokers for their defaults. */
+void inherited_config_review(const struct admin *a, const char *topic);

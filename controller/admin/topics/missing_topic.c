@@ -1,0 +1,68 @@
+#include "controller/admin/topics/missing_topic.h"
+
+#include <errno.h>
+#include "controller/admin/write.h"
+#include "controller/config/nearest.h"
+#include "controller/kafka/lookup.h"
+
+/* Returns the end of a message, to be freed. It can be empty. */
+static char *suggest_name(const struct admin *a, const char *topic)
+{
+    g_autoptr(GPtrArray) topics = mirror_children(a->mirror, "/brokers/topics");
+    const char *nearest = topics ? config_nearest_name(topics, topic) : NULL;
+    return nearest ? g_strdup_printf("; did you mean %s?", nearest) : g_strdup("");
+}
+
+void missing_topic_warn(const struct admin *a, const char *topic, const char *what, struct plan *plan)
+{
+    if (lookup_topic_exists(a->mirror, topic))
+        return;
+    g_autofree char *suggestion = suggest_name(a, topic);
+    plan_warn(plan, "topic %s does not exist, so this %s has no effect%s", topic, what, suggestion);
+}
+
+/* On zk://, the tree can lack what another client has just created. Returns false if it has refused the plan. */
+static bool catch_up(const struct admin *a, struct plan *plan)
+{
+    int err = query_catch_up(a->write->query);
+    if (err != 0)
+        plan_refuse(plan, err, "cannot read the current state of the topics");
+    return err == 0;
+}
+
+bool strict_refuse_topic(const struct admin *a, const char *topic, struct plan *plan)
+{
+    if (!a->strict || lookup_topic_exists(a->mirror, topic))
+        return false;
+    if (!catch_up(a, plan))
+        return true;
+    if (lookup_topic_exists(a->mirror, topic))
+        return false;
+    g_autofree char *suggestion = suggest_name(a, topic);
+    plan_refuse(plan, ENOENT, "topic %s does not exist%s%s", topic,
+            admin_facts(a).polled ? ", or this user may not describe it" : "", suggestion);
+    return true;
+}
+
+bool strict_refuse_partitions(const struct admin *a, const GArray *entries, int if_no_partition, struct plan *plan)
+{
+    if (!a->strict)
+        return false;
+    if (!catch_up(a, plan))
+        return true;
+    g_autoptr(GHashTable) topics = topic_cache_new();
+    for (guint i = 0; i < entries->len; i++) {
+        const struct reassignment_entry *e = &g_array_index(entries, struct reassignment_entry, i);
+        if (strict_refuse_topic(a, e->topic, plan))
+            return true;
+        if (!topic_cache_partition(topics, a->mirror, e->topic, e->partition, NULL)) {
+            plan_refuse(plan, if_no_partition, "topic %s has no partition %d", e->topic, e->partition);
+            return true;
+        }
+        if (lookup_topic_is_marked(a->mirror, e->topic)) {
+            plan_refuse(plan, EBUSY, "topic %s is being deleted", e->topic);
+            return true;
+        }
+    }
+    return false;
+}

@@ -1,0 +1,463 @@
+/* Deleting topics. */
+#include "controller/admin/topics/awaited_deletions.h"
+#include "controller/admin/topics/missing_topic.h"
+#include "controller/admin/record.h"
+#include "controller/admin/undo.h"
+#include "controller/admin/writer.h"
+#include "controller/kafka/znode_edits.h"
+#include "controller/readers/settings.h"
+#include "fs/base/units.h"
+#include "fs/tree/path.h"
+
+enum { PROBE_MS = 4000 };
+
+struct deletion {
+    const char *name;
+    struct topic_assignment *topic; /* NULL if the topic does not exist */
+    enum { DUE, FAILED, DELETED, ONLY_DIRECTORY } state;
+};
+
+struct deletions {
+    const struct delete_topics *op;
+    char *part;     /* the path in the tree that contains all the topics */
+    GPtrArray *all; /* struct deletion; only for requests */
+};
+
+static void deletion_free(void *item)
+{
+    topic_assignment_free(((struct deletion *)item)->topic);
+    g_free(item);
+}
+
+static void guard(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct delete_topics *op = ((struct deletions *)state)->op;
+    for (size_t i = 0; i < op->n && plan->type == PLAN_TXN; i++)
+        if (lookup_is_internal(op->names[i]))
+            plan_refuse(plan, EPERM,
+                    "%s is an internal topic of Kafka. To delete it, mount with -o noguard and run: mkdir "
+                    "admin/delete_topics/%s",
+                    op->names[i], op->names[i]);
+}
+
+/* A user who deletes an idle topic believes that nobody writes to it. So if the preview showed the topic as idle, its
+ * end offsets are bound, and the confirmation fails if messages have arrived since. */
+static void bind_idleness(struct review *r, const struct topic_usage *t)
+{
+    g_autofree char *term = g_strdup_printf("the end offsets of topic %s", t->name);
+    bool is_idle = !t->empty && usage_is_idle(t);
+    if (r->confirmed ? review_has_term(r->confirmed, term) : is_idle)
+        review_bind(r, term, "%" G_GINT64_FORMAT " %d", t->ends, t->at_least);
+}
+
+static void tell_totals(struct review *r, const struct usage *u)
+{
+    int64_t messages = 0, bytes = 0;
+    bool at_least = false;
+    for (guint i = 0; i < u->topics->len; i++) {
+        const struct topic_usage *t = &g_array_index(u->topics, struct topic_usage, i);
+        messages = usage_sum(messages, t->messages);
+        bytes = usage_sum(bytes, t->bytes);
+        at_least |= t->at_least;
+    }
+    g_autofree char *count = usage_messages(u->uncounted, messages, at_least),
+                    *size = bytes < 0 ? NULL : units_bytes(bytes);
+    review_lead(r, "deletes %u topics with %s%s%s", u->topics->len, count, size ? " and " : "", size ? size : "");
+}
+
+static void tell_loss(const struct admin *a, const struct topic_usage *t)
+{
+    bool unread = t->groups && t->groups->len == 0;
+    g_autofree char *messages = usage_messages(t->uncounted, t->messages, t->at_least), *readers = usage_users(t);
+    g_autofree char *of_messages = g_strdup_printf("whether topic %s has messages", t->name);
+    g_autofree char *of_tiering = g_strdup_printf("whether topic %s has data in Tiered Storage", t->name);
+    g_autoptr(GString) text = g_string_new(NULL);
+    g_string_printf(text, "deletes %s with %s", t->name, messages);
+    g_autofree char *size = t->bytes < 0 ? NULL : units_bytes(t->bytes), *last_write = usage_last_write(t);
+    if (t->empty && t->ends > 0)
+        g_string_append_printf(text, " (it once had up to %" G_GINT64_FORMAT ")", t->ends);
+    if (size)
+        g_string_append_printf(text, ", %s in all replicas", size);
+    else if (!t->uncounted)
+        g_string_append(text, ", size unknown");
+    if (!t->empty && !t->uncounted)
+        g_string_append_printf(text, ", last write %s", last_write);
+    bind_idleness(a->write->review, t);
+    (t->empty && unread ? review_change : review_loss)(a->write->review, "%s%s%s%s", text->str,
+            lookup_is_internal(t->name) ? "; " : ", ", readers, usage_tiering(t));
+    if (!t->empty)
+        review_bind(a->write->review, of_messages, "yes");
+    if (!t->empty && t->tiering == TIERING_ON)
+        review_bind(a->write->review, of_tiering, "yes");
+    review_bind_groups(a->write->review, t);
+}
+
+/* A znode without any value does not count, because it may be a topic whose files were removed. */
+static bool has_empty_assignment(struct mirror *m, const char *topic)
+{
+    g_autoptr(TopicAssignment) t = topic_assignment_read(m, topic, NULL);
+    return t && lookup_topic_is_bare(m, topic);
+}
+
+static void review(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct deletions *d = state;
+    __attribute__((cleanup(usage_clear))) struct usage u;
+    usage_init(&u, USAGE_ALL);
+    int err = query_catch_up(a->write->query);
+    if (err != 0)
+        plan_refuse(plan, err, "cannot read the current state of the topics");
+    if (err != 0 || !admin_reread(a, d->part, plan))
+        return;
+    for (size_t i = 0; i < d->op->n; i++) {
+        const char *name = d->op->names[i];
+        g_autofree char *marker = path_join("/admin/delete_topics", name);
+        review_claim(a->write->review, marker, NULL);
+        review_bind(a->write->review, marker + 1, "marked");
+        review_bind_topic(a, name);
+        if (topic_may_have_messages(a, name) && !has_empty_assignment(a->mirror, name))
+            usage_add(&u, name);
+        else if (!plan->carried_out) /* check_for_znodes() warns of a topic that does not exist */
+            review_change(a->write->review, "marks %s for deletion%s", name,
+                    lookup_topic_exists(a->mirror, name) ? ", which has no partitions" : "");
+    }
+    usage_read(a->write->query, &u);
+    for (guint i = 0; i < u.topics->len; i++)
+        tell_loss(a, &g_array_index(u.topics, struct topic_usage, i));
+    if (u.topics->len > 1)
+        tell_totals(a->write->review, &u);
+    usage_explain(&u, a->write->review);
+}
+
+static void undo(const struct admin *a, void *state, struct plan *plan)
+{
+    undo_comment(plan, NULL, "a deletion cannot be cancelled once it has started");
+    const struct delete_topics *op = ((struct deletions *)state)->op;
+    bool is_real = false; /* On a polled cluster, a topic without partitions is only a directory of the mount. */
+    for (size_t i = 0; i < op->n; i++)
+        is_real |= admin_facts(a).polled ? topic_may_have_messages(a, op->names[i])
+                                         : lookup_topic_exists(a->mirror, op->names[i]);
+    plan->record->alters_cluster = is_real || plan->record->sent;
+}
+
+/* ---- as znodes in /admin/delete_topics ---- */
+
+/* The setting is static, so the file of a hosted broker tells it, even if that broker is down. */
+static bool forbids_deletion(const struct admin *a, int32_t broker)
+{
+    static const char key[] = "delete.topic.enable";
+    g_autofree char *enabled = admin_facts(a).hosted_brokers ? a->brokers.file_value(a->brokers.ctx, broker, key)
+                                                             : settings_of_broker(a->write->query, broker, key);
+    return enabled && g_ascii_strcasecmp(g_strstrip(enabled), "false") == 0;
+}
+
+static void add_hosted(void *ids, const struct hosted_view *broker)
+{
+    g_array_append_val((GArray *)ids, broker->id);
+}
+
+/* Returns the brokers that can win the next election. */
+static GArray *find_candidates(const struct admin *a)
+{
+    GArray *ids = lookup_brokers(a->mirror);
+    if (ids->len == 0 && admin_facts(a).hosted_brokers)
+        a->brokers.inspect(a->brokers.ctx, -1, add_hosted, ids);
+    return ids;
+}
+
+static void refuse_if_disabled(const struct admin *a, struct plan *plan)
+{
+    int32_t controller = lookup_controller(a->mirror);
+    if (controller >= 0 || !a->strict) {
+        if (forbids_deletion(a, controller))
+            plan_refuse(plan, EPERM, "the controller, broker %d, runs with delete.topic.enable=false", controller);
+        return;
+    }
+    g_autoptr(GArray) candidates = find_candidates(a);
+    for (guint i = 0; i < candidates->len && plan->type == PLAN_TXN; i++) {
+        int32_t id = g_array_index(candidates, int32_t, i);
+        if (forbids_deletion(a, id))
+            plan_refuse(plan, EPERM, "broker %d may be the next controller, and has delete.topic.enable=false", id);
+    }
+}
+
+static void check_for_znodes(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct delete_topics *op = ((struct deletions *)state)->op;
+    if (!a->checks_writes && !a->strict)
+        return;
+    for (size_t i = 0; i < op->n; i++) {
+        if (strict_refuse_topic(a, op->names[i], plan))
+            return;
+        if (!lookup_topic_exists(a->mirror, op->names[i]))
+            plan_warn(plan, "topic %s does not exist, so nothing is deleted", op->names[i]);
+    }
+    refuse_if_disabled(a, plan);
+}
+
+static void put_markers(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct delete_topics *op = ((struct deletions *)state)->op;
+    plan->plan_again = false;
+    plan->txn->makes_room = true;
+    for (size_t i = 0; i < op->n; i++) {
+        g_autofree char *path = path_join("/admin/delete_topics", op->names[i]);
+        znode_put(plan->txn, path, bytes_ref(op->marker), NULL);
+    }
+}
+
+/* ---- as DeleteTopics; by id, so that a request that arrives late spares a new topic of the same name ---- */
+
+static bool is_replaced(const struct topic_assignment *old, const struct topic_assignment *now)
+{
+    return old && now && strcmp(old->topic_id, now->topic_id) != 0;
+}
+
+/* Compares `d->topic`, which the mount showed before the tree was refreshed, with the current topic. The deletion stays
+ * DUE only if that is still the same topic. */
+static void resolve(const struct admin *a, struct deletion *d, struct plan *plan)
+{
+    g_autoptr(TopicAssignment) shown = d->topic;
+    d->topic = topic_assignment_read(a->mirror, d->name, NULL);
+    if (d->topic && !is_replaced(shown, d->topic))
+        return;
+    d->state = FAILED;
+    if (d->topic) { /* the error is not ESTALE, because the kernel would then repeat the call */
+        plan->refusal = REFUSAL_FINAL;
+        outcome_failed(a, plan, EBUSY,
+                "topic %s was not deleted: it is a new topic, not the one that the mount showed. To delete it, repeat "
+                "the command",
+                d->name);
+    } else if (lookup_topic_exists(a->mirror, d->name)) { /* the topic exists only in the mount */
+        g_autofree char *path = path_join("/brokers/topics", d->name);
+        txn_delete(plan->txn, path, -1);
+        d->state = ONLY_DIRECTORY;
+    } else {
+        outcome_failed(a, plan, ENOENT, "topic %s does not exist, or this user may not describe it", d->name);
+    }
+}
+
+static struct deletion *find(const GPtrArray *due, const struct DeleteTopicsResponse_DeletableTopicResult *result)
+{
+    char id[23];
+    uuid_to_text(result->TopicId.bytes, id);
+    for (guint i = 0; i < due->len; i++) {
+        struct deletion *d = due->pdata[i];
+        if (d->state == DUE && (strcmp(d->topic->topic_id, id) == 0 || g_strcmp0(d->name, result->Name) == 0))
+            return d;
+    }
+    return NULL;
+}
+
+/* Sends the deletions that are DUE. Returns true if some were throttled and can now be sent again. */
+static bool send_due(const struct admin *a, const GPtrArray *all, struct plan *plan)
+{
+    g_autoptr(Request) r = request_new(&DeleteTopicsRequest_message, 0);
+    struct DeleteTopicsRequest *body = r->body;
+    r->error_if_repeated = KERR_UNKNOWN_TOPIC_OR_PARTITION;
+    body->TimeoutMs = writer_timeout_ms(a);
+    for (guint i = 0; i < all->len; i++) {
+        const struct deletion *d = all->pdata[i];
+        if (d->state != DUE)
+            continue;
+        struct DeleteTopicsRequest_DeleteTopicState *state = wire_add(r->memory, body->Topics);
+        uuid_to_bytes(d->topic->topic_id, state->TopicId.bytes);
+        state->Name = d->topic->topic_id[0] ? NULL : d->name;
+        *wire_add(r->memory, body->TopicNames) = d->name; /* before version 6 */
+    }
+    if (body->Topics.n == 0)
+        return false;
+    g_autoptr(GArray) results = writer_call(a, TO_CONTROLLER, r, (size_t)body->Topics.n, body->TopicNames.items, plan);
+    bool again = false;
+    for (guint i = 0; i < results->len; i++) {
+        struct result *result = &g_array_index(results, struct result, i);
+        struct deletion *d = find(all, result->item);
+        if (result->code == KERR_THROTTLING_QUOTA_EXCEEDED &&
+                (again || request_outwait_throttle(r, query_route(a->write->query, TO_CONTROLLER).deadline_ms))) {
+            again = true;
+            continue;
+        }
+        /* An unknown id counts as deleted, because a broker forwards the request again when the controller changes. */
+        if (result->code == KERR_UNKNOWN_TOPIC_ID)
+            result->code = KERR_NONE;
+        bool deleted = writer_result(a, r, result, d ? d->name : result->topic, plan);
+        if (d)
+            d->state = deleted ? DELETED : FAILED;
+    }
+    return again;
+}
+
+static bool holds(const struct topic_assignment *t, int32_t broker)
+{
+    for (guint i = 0; i < t->partitions->len; i++)
+        if (broker_ids_contain(g_array_index(t->partitions, struct partition_assignment, i).replicas, broker))
+            return true;
+    return false;
+}
+
+/* Sends ApiVersions to each broker that holds a replica, because a dead broker stays in Metadata for some seconds.
+ * `probes` maps a broker id to its Request. */
+static void probe_holders(const struct admin *a, const struct topic_assignment *t, GHashTable *probes)
+{
+    for (guint i = 0; i < t->partitions->len; i++) {
+        const struct broker_ids *ids = g_array_index(t->partitions, struct partition_assignment, i).replicas;
+        for (uint32_t k = 0; k < ids->n; k++) {
+            if (g_hash_table_contains(probes, GINT_TO_POINTER(ids->id[k])))
+                continue;
+            Request *r = api_versions_request();
+            query_send_now(a->write->query, ids->id[k], r, PROBE_MS);
+            g_hash_table_insert(probes, GINT_TO_POINTER(ids->id[k]), r);
+        }
+    }
+}
+
+static const char *describe_return(const struct admin *a)
+{
+    const struct dialect now = dialect_of(a->write->query->tree);
+    if (!admin_facts(a).kraft)
+        return "the deletion finishes when the broker returns";
+    if (dialect_keeps_strays(&now))
+        return "it will keep their data in -stray directories, which you must remove";
+    return "before Kafka 3.7, it deletes their data when it returns; a later version keeps the data in -stray "
+           "directories, which you must remove";
+}
+
+/* Returns a warning (char *) for each broker that holds a replica and has not answered its probe. */
+static GPtrArray *find_dead_holders(
+        const struct admin *a, const char *name, const struct topic_assignment *t, GHashTable *probes)
+{
+    GPtrArray *warnings = g_ptr_array_new_with_free_func(g_free);
+    GHashTableIter it;
+    gpointer id, probe;
+    g_hash_table_iter_init(&it, probes);
+    while (g_hash_table_iter_next(&it, &id, &probe))
+        if (!request_await_response(probe) && ((Request *)probe)->err == ETIMEDOUT && holds(t, GPOINTER_TO_INT(id)))
+            g_ptr_array_add(warnings, g_strdup_printf("broker %d holds replicas of %s and is down: %s",
+                                              GPOINTER_TO_INT(id), name, describe_return(a)));
+    return warnings;
+}
+
+static void report_dead_holders(const struct admin *a, const struct deletion *d, GHashTable *probes)
+{
+    g_autofree char *path = path_join("/admin/delete_topics", d->name);
+    g_autoptr(GPtrArray) warnings = find_dead_holders(a, d->name, d->topic, probes);
+    for (guint i = 0; i < warnings->len; i++)
+        journal_error(a->errors, 0, path, "%s", (char *)warnings->pdata[i]);
+}
+
+static bool has_unregistered_holder(struct mirror *m, const struct topic_assignment *t)
+{
+    for (guint i = 0; i < t->partitions->len; i++) {
+        const struct broker_ids *ids = g_array_index(t->partitions, struct partition_assignment, i).replicas;
+        for (uint32_t k = 0; k < ids->n; k++)
+            if (!lookup_is_registered(m, ids->id[k]))
+                return true;
+    }
+    return false;
+}
+
+/* The review has just asked each registered broker with a replica for its log sizes. So probes are needed only if
+ * something stayed unknown, or if a broker is not registered. */
+static void foresee_dead_holders(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct delete_topics *op = ((struct deletions *)state)->op;
+    g_autoptr(GHashTable) probes = g_hash_table_new_full(NULL, NULL, NULL, (GDestroyNotify)request_free);
+    for (size_t i = 0; i < op->n; i++) {
+        g_autoptr(TopicAssignment) t = topic_assignment_read(a->mirror, op->names[i], NULL);
+        if (!t || !(a->write->review->doubt || has_unregistered_holder(a->mirror, t)))
+            continue;
+        probe_holders(a, t, probes);
+        g_autoptr(GPtrArray) warnings = find_dead_holders(a, op->names[i], t, probes);
+        for (guint k = 0; k < warnings->len; k++)
+            plan_warn(plan, "%s", (char *)warnings->pdata[k]);
+    }
+}
+
+static bool shows_deletions(struct mirror *m, const void *arg)
+{
+    const GPtrArray *all = arg;
+    for (guint i = 0; i < all->len; i++) {
+        const struct deletion *d = all->pdata[i];
+        g_autoptr(TopicAssignment) now = d->state == DELETED ? topic_assignment_read(m, d->name, NULL) : NULL;
+        if (now && !is_replaced(d->topic, now))
+            return false;
+    }
+    return true;
+}
+
+/* Saves the topics as the mount shows them. This must run before anything refreshes the tree. */
+static void note_shown(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct deletions *all = state;
+    for (size_t i = 0; i < all->op->n; i++) {
+        const char *name = all->op->names[i];
+        const struct deletion d = {name, topic_assignment_read(a->mirror, name, NULL), DUE};
+        g_ptr_array_add(all->all, g_memdup2(&d, sizeof d));
+    }
+}
+
+/* A deletion that needs a dead broker cannot go on, and has had its warning. */
+static void await_ends(const struct admin *a, const GPtrArray *all, GHashTable *probes)
+{
+    for (guint i = 0; i < all->len; i++) {
+        const struct deletion *d = all->pdata[i];
+        if (d->state != DELETED)
+            continue;
+        g_autoptr(GPtrArray) dead_holders = find_dead_holders(a, d->name, d->topic, probes);
+        if (dead_holders->len == 0)
+            awaited_deletions_add(a->deletions, d->name);
+    }
+}
+
+static void report_directories(const GPtrArray *all, struct plan *plan)
+{
+    for (guint i = 0; i < all->len; i++) {
+        const struct deletion *d = all->pdata[i];
+        if (d->state == ONLY_DIRECTORY)
+            plan_warn(plan, "the cluster shows no topic %s, so only its directory in this mount was removed", d->name);
+    }
+    if (!plan->record->sent)
+        record_forget_undo(plan->record);
+}
+
+static void send_requests(const struct admin *a, void *state, struct plan *plan)
+{
+    const GPtrArray *all = ((struct deletions *)state)->all;
+    const char *path = ((struct deletions *)state)->part;
+    g_autoptr(GHashTable) probes = g_hash_table_new_full(NULL, NULL, NULL, (GDestroyNotify)request_free);
+    /* A review has refreshed the tree already. A second refresh could find a topic that was not reviewed. */
+    bool due = a->write->review || admin_reread(a, path, plan);
+    for (guint i = 0; due && i < all->len; i++) {
+        struct deletion *d = all->pdata[i];
+        resolve(a, d, plan);
+        if (d->state == DUE)
+            probe_holders(a, d->topic, probes);
+    }
+    if (a->strict && plan->type == PLAN_REFUSE) /* A list with an unknown topic is refused whole. */
+        return;
+    while (due)
+        due = send_due(a, all, plan);
+    for (guint i = 0; i < all->len; i++) {
+        const struct deletion *d = all->pdata[i];
+        if (d->state == DELETED || (d->topic && g_hash_table_contains(plan->record->unknown, d->name)))
+            report_dead_holders(a, d, probes);
+    }
+    if (plan->type == PLAN_TXN)
+        report_directories(all, plan);
+    plan->result_op = SIZE_MAX;
+    admin_await_shown(a, path, shows_deletions, all, plan);
+    if (a->deletions && !admin_facts(a).kraft)
+        await_ends(a, all, probes);
+}
+
+void admin_delete_topics(const struct admin *a, const struct delete_topics *op, struct plan *ret)
+{
+    static const struct operation type = {.guard = guard,
+            .review = review,
+            .znodes = {.validate = check_for_znodes, .execute = put_markers},
+            .requests = {.validate = note_shown, .execute = send_requests, .foresee = foresee_dead_holders},
+            .undo = undo};
+    g_autofree char *part = op->n == 1 ? path_join("/brokers/topics", op->names[0]) : g_strdup("/brokers/topics");
+    g_autoptr(GPtrArray) all = g_ptr_array_new_with_free_func(deletion_free);
+    admin_run(a, &type, &(struct deletions){op, part, all}, ret);
+}
