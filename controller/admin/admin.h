@@ -61,9 +61,14 @@ struct admin {
     struct write_context *write; /* write.h; NULL in the mount's shared struct, which each write copies */
 };
 
-static inline struct cluster_facts admin_facts(const struct admin *a)
+static inline struct cluster_kind admin_kind(const struct admin *a)
 {
-    return readers_facts(a->readers);
+    return a->readers->config.source.kind;
+}
+
+static inline bool admin_is_kraft(const struct admin *a)
+{
+    return readers_is_kraft(a->readers);
 }
 
 /* ---- topics ---- */

@@ -20,8 +20,8 @@ static const struct {
 
 const char *old_kafka_advice(const struct admin *a, const struct wire_message *request)
 {
-    struct cluster_facts facts = admin_facts(a);
-    for (size_t i = 0; facts.polled && !facts.kraft && i < G_N_ELEMENTS(additions); i++)
+    bool is_polled_zookeeper = admin_kind(a).polled && !admin_is_kraft(a);
+    for (size_t i = 0; is_polled_zookeeper && i < G_N_ELEMENTS(additions); i++)
         if (additions[i].request == request)
             return additions[i].advice;
     return NULL;

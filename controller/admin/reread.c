@@ -25,7 +25,7 @@ bool admin_reread(const struct admin *a, const char *path, struct plan *plan)
 bool tree_node_reread(const struct admin *a, const char *path, struct tree_node *ret, struct plan *plan)
 {
     tree_node_read(a->mirror, path, ret);
-    if (!admin_facts(a).polled)
+    if (!admin_kind(a).polled)
         return true;
     ret->now = bytes_unref(ret->now);
     if (!admin_reread(a, path, plan))

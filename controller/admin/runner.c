@@ -57,7 +57,7 @@ static bool only_rewrites(struct mirror *m, const struct txn *txn)
 
 static void run(const struct admin *a, const struct operation *type, void *op, struct plan *plan)
 {
-    bool by_requests = admin_facts(a).polled || (type->in_brokers && admin_facts(a).remote_brokers);
+    bool by_requests = admin_kind(a).polled || (type->in_brokers && admin_kind(a).remote_brokers);
     const struct operation_way *way = by_requests ? &type->requests : &type->znodes;
     if (!plan->txn)
         plan_txn(plan, /* plan_again= */ true);

@@ -9,7 +9,7 @@ struct admin write_begin(
     *w = (struct write_context){.request = request, .query = &w->own_query, .review = review};
     query_init(w->query, a.readers, request && request->path ? request->path : "/");
     w->query->quiet = true; /* failures are reported through the plan */
-    if (request && admin_facts(&a).polled)
+    if (request && admin_kind(&a).polled)
         w->query->deadline_ms = request->arrived_ms + OPERATION_MS;
     a.write = w;
     return a;
@@ -26,7 +26,7 @@ struct admin write_begin_step(const struct admin *shared, struct write_context *
 void write_prepare_connections(const struct admin *a)
 {
     struct write_context *w = a->write;
-    if (w->has_prepared || !admin_facts(a).polled)
+    if (w->has_prepared || !admin_kind(a).polled)
         return;
     const struct route route = query_route(w->query, TO_CONTROLLER);
     w->has_prepared = true;

@@ -159,7 +159,7 @@ bool writer_meets_deletion(const struct admin *a, const struct result *result)
 {
     if (result->code != KERR_TOPIC_ALREADY_EXISTS || !result->topic)
         return false;
-    return admin_facts(a).polled && !admin_facts(a).kraft && !lookup_topic_is_taken(a->mirror, result->topic);
+    return admin_kind(a).polled && !admin_is_kraft(a) && !lookup_topic_is_taken(a->mirror, result->topic);
 }
 
 bool writer_outwait_deletion(const struct admin *a, const Request *r)

@@ -154,7 +154,7 @@ void metrics_append(struct controller *c, const struct view_request *r, GString 
 {
     g_autoptr(GHashTable) balances = leader_balances(c);
     struct counts n = {.topics = count_topics(c)};
-    count_all(c, r->live, &n, balances);
+    count_all(c, r->kind.remote_brokers, &n, balances);
     g_autoptr(GHashTable) unrecorded = find_unrecorded_moves(c);
     n.reassigning += g_hash_table_size(unrecorded);
     if (partitions_read_error(c) != 0) {

@@ -149,7 +149,7 @@ static void visit_topic(
 {
     for (guint i = 0; t && i < t->partitions->len; i++) {
         const struct partition *p = t->partitions->pdata[i];
-        g_autoptr(BrokerIds) in_sync = partition_in_sync(c, p, r->live);
+        g_autoptr(BrokerIds) in_sync = partition_in_sync(c, p, r->kind.remote_brokers);
         bool has_leader = p->has_leadership && context_broker(&c->ctx, p->leadership.leader);
         const struct partition_view view = {.topic = t->ref->name,
                 .partition = p->id,

@@ -42,7 +42,7 @@ void judge_no_controller(struct judging *j)
 {
     const struct snapshot *s = j->snapshot;
     if (s->no_controller)
-        add_problem(j, NULL, s->no_controller)->file = s->facts.kraft ? ".state/source" : NULL;
+        add_problem(j, NULL, s->no_controller)->file = s->kraft ? ".state/source" : NULL;
     else if (s->quorum && !quorum_find_voter(s->quorum, s->quorum->LeaderId))
         add_problem(j, NULL, "the quorum has no leader")->file = ".state/views/quorum";
     else if (s->quorum && has_lost_majority(s->quorum))

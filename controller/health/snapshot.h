@@ -94,7 +94,8 @@ struct move_throttles {
 
 struct snapshot {
     struct arena *memory; /* holds the snapshot and its problems */
-    struct cluster_facts facts;
+    struct cluster_kind kind;
+    bool kraft, hides_isr; /* as in struct query and struct service */
     int64_t now_ms, max_lag_ms;
     WIRE_ARRAY(struct gap) gaps;
 

@@ -77,7 +77,7 @@ void judge_partition_offline(struct judging *j)
 
 static bool is_under_replicated(const struct snapshot *s, const struct topic_info *t, const struct partition_info *p)
 {
-    return !s->facts.service.hides_isr && (partition_faults(t, p) & FAULT_UNDER_REPLICATED);
+    return !s->hides_isr && (partition_faults(t, p) & FAULT_UNDER_REPLICATED);
 }
 
 void judge_partition_under_replicated(struct judging *j)
@@ -91,7 +91,7 @@ void judge_partition_under_replicated(struct judging *j)
 
 static bool is_under_min_isr(const struct snapshot *s, const struct topic_info *t, const struct partition_info *p)
 {
-    bool tells_isr = !s->facts.service.hides_isr && p->replicas.n > 0;
+    bool tells_isr = !s->hides_isr && p->replicas.n > 0;
     return tells_isr && (partition_faults(t, p) & FAULT_UNDER_MIN_ISR);
 }
 

@@ -3,6 +3,7 @@
 #include <glib.h>
 #include <stdbool.h>
 #include <stdint.h>
+#include "controller/kafka/cluster_kind.h"
 
 enum controller_view {
     VIEW_BROKER,
@@ -41,10 +42,10 @@ struct view_request {
     const char *topic;         /* NULL: none */
     int32_t partition, broker; /* -1: none */
     bool exists;               /* only asks whether the topic, partition or replica exists */
-    bool live;                 /* the tree is that of a cluster that runs elsewhere */
-    bool partial;              /* and may lack topics or recent changes */
-    bool hides_isr;            /* its cluster lists every replica as in sync */
-    bool needs_moves;          /* VIEW_EACH_PARTITION fails if the moves are unknown */
+    struct cluster_kind kind;
+    bool partial;     /* the tree may lack topics or recent changes */
+    bool hides_isr;   /* its cluster lists every replica as in sync */
+    bool needs_moves; /* VIEW_EACH_PARTITION fails if the moves are unknown */
     /* It runs on the controller's thread. The partitions of a topic follow one another. */
     void (*visit)(void *arg, const struct partition_view *p);
     void *arg;

@@ -118,7 +118,7 @@ struct source_health {
     int64_t age_ms;    /* since the tree was last known to be current; -1: unknown */
 };
 
-/* What is mounted (controller/source/source.h). All zero: a cluster directory. */
+/* What is mounted (controller/source/source.h). */
 struct source_port {
     void *ctx;
     const char *label;          /* what people call the cluster; may be NULL */
@@ -127,7 +127,5 @@ struct source_port {
     int (*probe_store)(void *ctx, char **ret_why);                    /* store_probe(); may be NULL */
     int (*copy_store)(void *ctx, struct bytes **ret, char **ret_why); /* store_copy() */
     bool incomplete;                                                  /* a part of it could not be read */
-    bool live;   /* it is a running cluster, not a file that may outlast one */
-    bool polled; /* its tree is built from the brokers' responses */
-    bool is_cluster_dir;
+    struct cluster_kind kind;
 };

@@ -48,7 +48,7 @@ void pacer_wake(struct reconciler *r, int64_t now_ms)
 
 int64_t pacer_busy_until(const struct reconciler *r)
 {
-    return r->config.is_live && r->queue.waiting > 0 ? r->pacer.started_ms + QUICK_MOVE_MS : 0;
+    return r->config.kind.remote_brokers && r->queue.waiting > 0 ? r->pacer.started_ms + QUICK_MOVE_MS : 0;
 }
 
 static int last_error(const struct pacer *p)
@@ -122,7 +122,7 @@ void pacer_started(struct reconciler *r, const GPtrArray *moves, const struct st
 
 void pacer_await_running(struct reconciler *r, int64_t now_ms)
 {
-    if (!r->config.is_live || !r->pacer.is_active)
+    if (!r->config.kind.remote_brokers || !r->pacer.is_active)
         return;
     g_autoptr(GArray) running = started_moves_running(&r->started, r->config.tree, now_ms);
     for (guint i = 0; i < running->len; i++) {
@@ -144,7 +144,7 @@ static bool any_goes_on(struct reconciler *r, GArray *entries, int64_t now_ms)
 static bool is_copying(struct reconciler *r, int64_t now_ms)
 {
     struct pacer *p = &r->pacer;
-    if (!r->config.is_live || p->read_err != 0)
+    if (!r->config.kind.remote_brokers || p->read_err != 0)
         return false;
     /* The controller stops listing a move a moment before the brokers learn of its end. */
     if (any_goes_on(r, r->awaited, now_ms))
@@ -184,7 +184,7 @@ static void judge_progress(struct reconciler *r, int64_t now_ms)
         skip_deleted(r);
     p->is_blocked = r->queue.waiting > 0 && !p->is_progressing;
     p->is_active = p->is_progressing || r->queue.moves.length > 0;
-    if (!p->is_blocked || was_blocked || !r->config.is_live)
+    if (!p->is_blocked || was_blocked || !r->config.kind.remote_brokers)
         return;
     g_autofree char *line = g_strdup_printf("%u moves are still waiting, because %s", r->queue.waiting,
             err != 0 ? "they cannot be started now: see .state/source and the lines above"
@@ -249,7 +249,7 @@ static int64_t next_read_ms(const struct reconciler *r)
 {
     const struct pacer *p = &r->pacer;
     int64_t rest_ms = p->read_work_ms * 10, longest_ms = r->queue.waiting > 0 ? BUSY_POLL_MS : IDLE_POLL_MS;
-    if (!r->config.is_polled || p->is_blocked || p->read_err != 0)
+    if (!r->config.kind.polled || p->is_blocked || p->read_err != 0)
         return p->read_ms + MAX(IDLE_POLL_MS, rest_ms);
     int64_t pause_ms = CLAMP((p->read_ms - p->started_ms) / 10, MIN_POLL_MS, longest_ms);
     return MAX(MAX(p->read_ms, p->started_ms) + pause_ms, p->read_ms + rest_ms);

@@ -17,6 +17,7 @@
  *
  * None of this state is saved. If the plan is written again in a later mount, the state is rebuilt from the cluster.
  */
+#include "controller/kafka/cluster_kind.h"
 #include "controller/moves/move_queue.h"
 #include "controller/moves/started_moves.h"
 #include "controller/moves/throttle_rate.h"
@@ -36,8 +37,7 @@ struct move_limits {
 
 struct reconciler_config {
     struct mirror *tree;
-    bool is_live;   /* The brokers run elsewhere, so copies take time. Hosted brokers copy at once or never. */
-    bool is_polled; /* The tree changes only when it is read. */
+    struct cluster_kind kind; /* Remote brokers take time to copy a replica. Hosted brokers copy at once or never. */
     /* Logs a line in `.state/errors`. An `err` of 0 makes it a warning. */
     void (*report)(void *ctx, int err, const char *path, const char *text);
     void *ctx;

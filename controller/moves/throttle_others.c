@@ -45,7 +45,7 @@ GArray *throttle_running_moves(struct mirror *m, bool polled)
 
 GArray *throttle_find_others(const struct reconciler *r)
 {
-    g_autoptr(GArray) moves = throttle_running_moves(r->config.tree, r->config.is_polled);
+    g_autoptr(GArray) moves = throttle_running_moves(r->config.tree, r->config.kind.polled);
     GArray *others = reassignment_list_new();
     for (guint i = 0; i < moves->len; i++) {
         const struct reassignment_entry *e = &g_array_index(moves, struct reassignment_entry, i);

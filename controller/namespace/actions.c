@@ -339,7 +339,7 @@ static void plan_request(const struct actions *a, const struct request *request,
 
 static bool refuse_during_migration(const struct actions *a, struct plan *ret)
 {
-    bool is_migrating = a->external && lookup_is_migrating(a->admin.mirror);
+    bool is_migrating = admin_kind(&a->admin).live && lookup_is_migrating(a->admin.mirror);
     if (is_migrating)
         plan_refuse(ret, EROFS,
                 "the cluster is migrating to KRaft, so ZooKeeper is read-only: the KRaft controller ignores changes to "
@@ -351,12 +351,13 @@ static void plan_for_source(const struct actions *a, const struct request *reque
 {
     if (polled_rules_begin(a, request, ret) || refuse_during_migration(a, ret))
         return;
-    if (a->external && path_has(request->new_path ? request->new_path : request->path, PATH_NOT_KAFKAS)) {
+    if (admin_kind(&a->admin).live &&
+            path_has(request->new_path ? request->new_path : request->path, PATH_NOT_KAFKAS)) {
         plan_refuse(ret, EINVAL, "only Kafka's own top-level nodes are mounted: use zookeeper-shell.sh for others");
         return;
     }
     plan_request(a, request, ret);
-    if (a->external && ret->type == PLAN_COMMAND)
+    if (admin_kind(&a->admin).live && ret->type == PLAN_COMMAND)
         plan_refuse(ret, EPERM, "%s",
                 marked_topic(request->path) ? "the topic is already marked for deletion. To make the cluster's "
                                               "controller retry: rm controller"
@@ -408,7 +409,7 @@ void actions_plan_reviewed(
     else
         plan_for_source(a, request, ret);
     record_close(request, ret);
-    bool mount_notifies = a->external ? !request->raw : a->notify || a->admin.checks_writes;
+    bool mount_notifies = admin_kind(&a->admin).live ? !request->raw : a->notify || a->admin.checks_writes;
     bool adds_notifications = mount_notifies && ret->type == PLAN_TXN && !ret->carried_out && !write.has_notifications;
     notified_topic_check(&a->admin, request, adds_notifications, ret);
     if (adds_notifications)

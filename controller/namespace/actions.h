@@ -12,7 +12,6 @@
 struct actions {
     struct admin admin;
     struct controller_port controller;
-    bool external; /* the brokers and the controller run elsewhere, and take no commands */
     bool notify;   /* -o notify */
     bool norepair; /* -o norepair */
 };

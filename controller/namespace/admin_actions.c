@@ -62,9 +62,9 @@ void plan_config_write(const struct actions *a, const struct request *r, struct 
     g_autoptr(GArray) edits = config_edits_new();
     char *why = NULL;
     int err = r->type == REQ_APPEND ? config_text_appended(&a->admin.dialect, r->path, stored,
-                                              admin_facts(&a->admin).polled, r->value, edits, &why)
+                                              admin_kind(&a->admin).polled, r->value, edits, &why)
                                     : config_text_whole(&a->admin.dialect, r->path, stored,
-                                              admin_facts(&a->admin).polled, r->value, edits, &document, &why);
+                                              admin_kind(&a->admin).polled, r->value, edits, &document, &why);
     /* A correction discards the held write of its key even if it is mistyped too. */
     for (guint i = 0; a->admin.write->review && r->type == REQ_APPEND && i < edits->len; i++)
         review_claim(a->admin.write->review, r->path, g_array_index(edits, struct config_edit, i).key);
@@ -166,7 +166,7 @@ bool plan_reassignment(
     }
     g_autoptr(GArray) entries = reassignment_entries(stored);
     /* On kafka://, the operation always refuses these, after it has read the topics again. */
-    if (!admin_facts(a).polled && strict_refuse_partitions(a, entries, EINVAL, ret))
+    if (!admin_kind(a).polled && strict_refuse_partitions(a, entries, EINVAL, ret))
         return true;
     bool is_operation = a->checks_writes || mover_is_pacing(a->mover);
     if (why && a->checks_writes)

@@ -73,7 +73,7 @@ static bool refuse_op(const struct admin *a, const struct op *op, struct plan *p
     if (removes && refuse_marker_removal(a, op->path, plan))
         return true;
     if (!removes && a->guard && staged_is_path(op->path)) { /* A copy of a staged topic brings these. */
-        if (admin_facts(a).remote_brokers)
+        if (admin_kind(a).remote_brokers)
             plan_refuse(plan, EPERM, "staged values have no effect on a live cluster: leave them out of the copy");
         return plan->type == PLAN_REFUSE;
     }

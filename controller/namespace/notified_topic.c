@@ -9,7 +9,7 @@
 /* On kafka://, the topic may be newer than the last poll. Returns false if the brokers cannot tell. */
 static bool refresh_topic(const struct admin *a, const char *topic)
 {
-    if (!admin_facts(a).polled || lookup_topic_exists(a->mirror, topic))
+    if (!admin_kind(a).polled || lookup_topic_exists(a->mirror, topic))
         return true;
     g_autofree char *path = path_join("/brokers/topics", topic);
     struct plan refusal = {0};

@@ -30,7 +30,6 @@ struct kafka_policy {
     struct policy table; /* first: the table is the object */
     struct actions actions;
     struct state *state;
-    bool read_only;
     atomic_ullong seed;
 };
 
@@ -68,9 +67,9 @@ static struct path_traits describe(void *ctx, const char *path)
         flags |= PATH_BLOCKS;
     if (a->strict && path_is_under(path, "/admin/delete_topics")) /* The check can ask the brokers' thread. */
         flags |= PATH_BLOCKS;
-    if (!readers_are_polled(a->readers))
+    if (!admin_kind(a).polled)
         flags &= ~PATH_NEEDS_NAME_IN_USE;
-    if (p->read_only || (row->is_offered && !row->is_offered(a)))
+    if (!admin_kind(a).writable || (row->is_offered && !row->is_offered(a)))
         flags &= ~(PATH_BLOCKS | PATH_BLOCKS_IF_EXISTS | PATH_PLANNED | PATH_TAKES_LINES);
     return (struct path_traits){flags, row->format, row->finished_batch, row->state.why_malformed};
 }
@@ -95,7 +94,7 @@ static int check_lines(
     struct kafka_policy *p = ctx;
     struct bytes *stored = NULL;
     mirror_get(p->actions.admin.mirror, path, &stored, NULL);
-    int err = config_text_check_lines(&p->actions.admin.dialect, path, stored, admin_facts(&p->actions.admin).polled,
+    int err = config_text_check_lines(&p->actions.admin.dialect, path, stored, admin_kind(&p->actions.admin).polled,
             text, len, keys, ended, ret_reason);
     bytes_unref(stored);
     return err;
@@ -175,7 +174,7 @@ static char *why_still_there(void *ctx, const char *path)
     const struct admin *a = &((struct kafka_policy *)ctx)->actions.admin;
     const char *topic = path_child_of(path, "/brokers/topics");
     g_autofree char *why = topic ? topic_why_name_is_not_free(a, topic) : NULL;
-    return why && admin_facts(a).hosted_brokers ? g_steal_pointer(&why) : NULL;
+    return why && admin_kind(a).hosted_brokers ? g_steal_pointer(&why) : NULL;
 }
 
 static uint64_t settling(void *ctx)
@@ -197,6 +196,7 @@ static int settled(void *ctx, uint64_t at_open)
 struct policy *kafka_policy_new(const struct kafka_policy_config *config)
 {
     struct kafka_policy *p = g_new0(struct kafka_policy, 1);
+    const struct cluster_kind kind = config->readers->config.source.kind;
     p->table = (struct policy){
             .ctx = p,
             .guard = config->guard,
@@ -212,14 +212,13 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
             .unsupported_advice = unsupported_advice,
             .why_still_there = why_still_there,
             .why_refused = written_text_why_refused,
-            .plan = config->read_only ? refuse_all : plan,
+            .plan = kind.writable ? plan : refuse_all,
             .settling = settling,
             .settled = settled,
             .why_fixed = state_why_fixed,
             .ask = ask,
             .was_read = was_read,
     };
-    p->read_only = config->read_only;
     p->actions = (struct actions){
             .admin = {.mirror = config->mirror,
                     .dialect = dialect_of(config->mirror),
@@ -235,33 +234,29 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
                     .checks_writes = config->checks_writes,
                     .strict = config->strict,
                     .guard = config->guard},
-            .external = config->executor || readers_facts(config->readers).polled,
             .notify = config->notify,
             .norepair = config->norepair,
             .controller = config->controller,
     };
     p->actions.admin.mover = mover_new(
             &(struct mover_config){&p->actions.admin, config->store, config->settle, config->covered, config->ctx});
-    p->actions.admin.bare_topics =
-            bare_topics_new(config->mirror, config->errors, readers_facts(config->readers).polled);
-    if (readers_facts(config->readers).remote_brokers) { /* a hosted controller has its own view of the topics */
+    p->actions.admin.bare_topics = bare_topics_new(config->mirror, config->errors, kind);
+    if (kind.remote_brokers) { /* a hosted controller has its own view of the topics */
         p->table.backed_dirs.tree = "/brokers/topics";
         p->table.backed_dirs.state = "/.state/topics";
     }
-    if (config->checks_writes && !config->read_only) {
+    if (config->checks_writes && kind.writable) {
         p->actions.admin.last_reads = last_reads_new(config->mirror, boot_time_ms);
-        if (readers_facts(config->readers).polled)
+        if (kind.polled)
             p->table.data_was_read = data_was_read;
     }
-    if (readers_facts(config->readers).hosted_brokers)
+    if (kind.hosted_brokers)
         p->actions.admin.memory_limit = memory_limit;
     if (config->waits)
         p->actions.admin.deletions = awaited_deletions_new(&p->actions.admin, config->settle);
-    p->state = state_new(&(struct state_config){.admin = &p->actions.admin,
-            .controller = config->controller,
-            .health = config->health,
-            .writable = !config->read_only});
-    if (config->confirm != CONFIRM_NONE && !config->read_only)
+    p->state = state_new(&(struct state_config){
+            .admin = &p->actions.admin, .controller = config->controller, .health = config->health});
+    if (config->confirm != CONFIRM_NONE && kind.writable)
         install_confirm(p, config->confirm);
     uint64_t seed;
     if (getentropy(&seed, sizeof(seed)) != 0)

@@ -28,7 +28,6 @@ struct kafka_policy_config {
     struct settle *settle;
     void (*covered)(void *ctx, const struct commit *commit);
     void *ctx;
-    bool read_only;
     bool checks_writes;        /* as in struct admin */
     bool guard;                /* accidents are refused; only with `checks_writes` */
     enum confirm_mode confirm; /* only with `checks_writes` */

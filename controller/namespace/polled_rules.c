@@ -39,7 +39,7 @@ static void refuse(const struct admin *a, const char *path, struct plan *plan)
 bool polled_rules_begin(const struct actions *actions, const struct request *r, struct plan *ret)
 {
     const struct admin *a = &actions->admin;
-    if (!admin_facts(a).polled)
+    if (!admin_kind(a).polled)
         return false;
     const char *path = r->new_path ? r->new_path : r->path;
     const struct path_row *row = path_row_of(path);

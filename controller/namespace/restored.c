@@ -73,7 +73,7 @@ bool restored_refuse_overwrite(const struct admin *a, const struct request *r, s
     g_autoptr(Bytes) data = lookup_data(a->mirror, r->path);
     bool is_written = data != NULL;
     /* A broker describes an empty config for each topic. */
-    if (data && admin_facts(a).polled && path_is_under(r->path, "/config")) {
+    if (data && admin_kind(a).polled && path_is_under(r->path, "/config")) {
         g_autoptr(GHashTable) pairs = config_pairs(data);
         is_written = g_hash_table_size(pairs) > 0;
     }
@@ -85,7 +85,7 @@ bool restored_refuse_overwrite(const struct admin *a, const struct request *r, s
 /* A znode can have held a value that a write refuses, as from another version of Kafka. This stores it as it was. */
 static void keep_invalid(const struct admin *a, const struct request *r, struct plan *ret)
 {
-    if (ret->type != PLAN_REFUSE || admin_facts(a).polled || (ret->err != EINVAL && ret->err != EPERM))
+    if (ret->type != PLAN_REFUSE || admin_kind(a).polled || (ret->err != EINVAL && ret->err != EPERM))
         return;
     plan_clear(ret);
     plan_default(a->mirror, r, ret);
@@ -106,7 +106,7 @@ static void expect_topic(const struct admin *a, const struct request *r, struct 
 void restored_finish_plan(const struct admin *a, const struct request *r, struct plan *ret)
 {
     keep_invalid(a, r, ret);
-    if (ret->type != PLAN_TXN || admin_facts(a).polled)
+    if (ret->type != PLAN_TXN || admin_kind(a).polled)
         return;
     ret->txn->makes_room = true; /* The removal has succeeded on a full disk, so its undoing must too. */
     if (r->topic != 0)

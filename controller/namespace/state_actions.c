@@ -35,7 +35,7 @@ void plan_staged_offsets(const struct admin *a, const char *text, struct plan *r
  * tree has no znode below `/.state`. */
 bool can_unregister(const struct admin *a)
 {
-    return readers_are_polled(a->readers) && admin_facts(a).kraft;
+    return admin_kind(a).polled && admin_is_kraft(a);
 }
 
 bool plan_unregistration(const struct actions *a, const struct request *r, struct plan *ret)

@@ -108,7 +108,7 @@ static void plan_next_value(
     }
     /* A program that copies a topic may make the directories of its partitions first. They have been placed by then,
      * and now the copied assignment follows. Where it differs, it becomes a reassignment. */
-    g_autoptr(GArray) moves = old && r->context == CONTEXT_COPY && !admin_facts(&a->admin).polled
+    g_autoptr(GArray) moves = old && r->context == CONTEXT_COPY && !admin_kind(&a->admin).polled
                                       ? topic_value_take_moves(topic, old, doc)
                                       : reassignment_list_new();
     g_autoptr(Bytes) text = moves->len > 0 ? document_print(doc) : bytes_ref(stored);
@@ -213,7 +213,7 @@ static void plan_grown(const struct actions *a, const struct request *r, const c
 {
     struct broker_ids *replicas;
     char *why;
-    if (admin_facts(&a->admin).polled) {
+    if (admin_kind(&a->admin).polled) {
         let_cluster_place(a, r, path_name(topic_path), old, ret);
         return;
     }
@@ -253,7 +253,7 @@ static bool plan_copied_directory(const struct actions *a, const struct request 
     bool owners = (r->mode & 0077) == 0,
          cannot_be_placed = ret->type == PLAN_REFUSE && ret->err != 0 && r->mode != 0777;
     /* A polled cluster cannot move a placed partition together with the assignment, so a copy places none. */
-    if (admin_facts(&a->admin).polled ? r->mode == 0777 : next && !waiting && !owners && !cannot_be_placed)
+    if (admin_kind(&a->admin).polled ? r->mode == 0777 : next && !waiting && !owners && !cannot_be_placed)
         return false;
     if (a->admin.guard && r->mode == 0777 && !topic_assignment_find(old, number)) /* more likely mkdir than a copy */
         return false;

@@ -26,7 +26,7 @@ static GArray *find_targets(
  * target, but the next controller resumes the move. */
 static char *remedy(const struct admin *a, const GArray *targets, bool stays_moving)
 {
-    if (stays_moving && !admin_facts(a).remote_brokers)
+    if (stays_moving && !admin_kind(a).remote_brokers)
         return g_strdup("rm controller");
     if (targets->len > REVIEW_MAX_PARTITIONS && !stays_moving) {
         const struct reassignment_entry *first = &g_array_index(targets, struct reassignment_entry, 0);
@@ -47,7 +47,7 @@ bool saved_move_warn(const struct admin *a, const char *topic, const struct byte
     g_autoptr(GArray) targets = find_targets(topic, saved, present);
     if (targets->len == 0)
         return false;
-    bool stays_moving = !present && !admin_facts(a).polled; /* A znode's first value is stored as it was written. */
+    bool stays_moving = !present && !admin_kind(a).polled; /* A znode's first value is stored as it was written. */
     g_autofree char *names = reassignment_names(targets), *command = remedy(a, targets, stays_moving);
     plan_warn(plan,
             "this assignment was saved during a move, so it has both the old and the new replicas of %s. To drop the "
@@ -59,7 +59,7 @@ bool saved_move_warn(const struct admin *a, const char *topic, const struct byte
 void saved_move_explain_refusal(const struct admin *a, const char *topic, struct plan *plan)
 {
     bool is_invalid = plan->type == PLAN_REFUSE && plan->err == EINVAL;
-    if (is_invalid && admin_facts(a).polled && !lookup_topic_is_taken(a->mirror, topic))
+    if (is_invalid && admin_kind(a).polled && !lookup_topic_is_taken(a->mirror, topic))
         plan_refuse(plan, EINVAL,
                 "%s (this assignment was saved during a move, so it has both old and new replicas: take those in "
                 "\"removing_replicas\" out of \"partitions\")",

@@ -55,7 +55,7 @@ static void feed(void *ctx, struct commit *commit)
     gen_t own = commit->gen, earlier = cluster_hold_cause(a->cluster, commit);
     if (earlier != 0)
         commit->gen = MIN(own, earlier);
-    if (!a->source.can.hosts_brokers) /* its controller says nothing to us */
+    if (!a->source.kind.hosted_brokers) /* its controller says nothing to us */
         change_words(a->mirror, commit, note_event, a->events);
     mirror_apply(a->mirror, commit);
     gen_t cause = source_feed(&a->source, commit);
@@ -156,7 +156,7 @@ static int open_ignore_file(struct app *a, char **ret_why)
 static int open_cluster(struct app *a, char **why)
 {
     const struct options *o = a->options;
-    bool guards_by_default = a->source.can.live || o->confirm != CONFIRM_NONE;
+    bool guards_by_default = a->source.kind.live || o->confirm != CONFIRM_NONE;
     const struct cluster_config config = {
             .store = a->source.store,
             .mirror = a->mirror,
@@ -183,7 +183,6 @@ static int open_cluster(struct app *a, char **why)
             .waits = o->wait,
             .strict = o->strict,
             .health = a->health,
-            .read_only = !a->source.can.writable,
             .covered = tell_kernel,
             .ctx = a,
     };
@@ -193,7 +192,7 @@ static int open_cluster(struct app *a, char **why)
         mallopt(M_MMAP_THRESHOLD, 4 << 20);
         mallopt(M_TRIM_THRESHOLD, 8 << 20);
     }
-    if (source_is_cluster_dir(&a->source))
+    if (a->source.kind.is_cluster_dir)
         relocation_follow(a->source.name);
     return cluster_open(&config, &a->cluster, why);
 }
@@ -205,11 +204,11 @@ static int open_mount(struct app *a, char **why)
             .source = a->source.name,
             .mountpoint = a->mountpoint,
             .fuse_options = o->fuse_options,
-            .read_only = !a->source.can.writable,
+            .read_only = !a->source.kind.writable,
             .raw = o->raw,
             .waits = o->wait,
             .strict = o->strict,
-            .is_live = a->source.can.live,
+            .is_live = a->source.kind.live,
             .uid = o->uid,
             .gid = o->gid,
             .umask = o->umask,
@@ -225,7 +224,7 @@ static int open_mount(struct app *a, char **why)
     if (!a->mountpoint)
         return mount_open_local(&config, &a->mount, &a->socket, why);
     int rc = mount_open(&config, &a->mount, why);
-    if (rc == 0 && source_is_cluster_dir(&a->source))
+    if (rc == 0 && a->source.kind.is_cluster_dir)
         mounted_announce(a->source.name, a->mountpoint);
     return rc;
 }

@@ -138,7 +138,7 @@ static int read_source(struct findings *f, const struct options *o, char **ret_w
         char *why = NULL;
         f->dialect = dialect_of(f->tree);
         f->survey->is_hosted = s->cluster_dir && o->broker_files->len == 0;
-        f->survey->is_of_copy = !s->can.live && !f->survey->is_hosted;
+        f->survey->is_of_copy = !s->kind.live && !f->survey->is_hosted;
         int brokers = read_brokers(f, o, s->cluster_dir, &why);
         if (brokers == 0)
             brokers = ask_brokers(f, &why);
@@ -155,7 +155,7 @@ static int read_source(struct findings *f, const struct options *o, char **ret_w
  * change. */
 static bool reread_assignments(const struct findings *f)
 {
-    if (!f->source.can.remote_brokers && !f->source.can.hosts_brokers)
+    if (!f->source.kind.remote_brokers && !f->source.kind.hosted_brokers)
         return false;
     struct mirror *tree = mirror_new(kafka_always_directory, NULL);
     g_autofree char *why = NULL;

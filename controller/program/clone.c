@@ -283,7 +283,7 @@ static uint32_t random_bits(void *arg)
 static int ask_brokers(const struct source *s, struct mirror *tree, GPtrArray *files, struct work *w, char **ret_why)
 {
     g_autoptr(GArray) settings = NULL;
-    if (s->can.remote_brokers)
+    if (s->kind.remote_brokers)
         show("asking the brokers");
     int rc = asked_settings(s, tree, &settings, ret_why);
     show("");

@@ -345,7 +345,7 @@ int clone_read_offsets(const struct source *s, struct mirror *tree, struct conte
     struct journal *errors = journal_new(ERRORS_BYTES);
     struct readers *readers = readers_new(&(struct readers_config){
             .tree = tree,
-            .source = {.live = s->can.live, .polled = s->can.polled},
+            .source = {.kind = s->kind},
             .client = client,
             .errors = errors,
     });

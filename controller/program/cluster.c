@@ -21,7 +21,6 @@ struct cluster {
     struct engine *engine; /* NULL, like `server`, unless brokers are hosted */
     struct server *server;
     struct live_brokers live;
-    bool is_writable;
     pthread_mutex_t lock; /* protects the two flags below; held while threads are started */
     pthread_cond_t changed;
     bool settled, stopping;
@@ -73,7 +72,6 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
     pthread_cond_init(&c->changed, NULL);
     c->dialect = dialect_of(config->mirror);
     c->settle = config->settle;
-    c->is_writable = !config->read_only;
     c->full_logs = full_logs_new(config->adopt, mirror_zxid(config->mirror));
     c->controller = controller_thread_new(&(struct controller_thread_config){
             .store = config->store,
@@ -100,7 +98,7 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
             .source = config->source,
             .client = config->client,
             .poller = config->poller,
-            .store = config->executor ? config->store : NULL,
+            .store = config->source.kind.in_zookeeper ? config->store : NULL,
             .settle = config->settle,
             .errors = config->errors,
     });
@@ -116,7 +114,6 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
             .settle = config->settle,
             .covered = config->covered,
             .ctx = config->ctx,
-            .read_only = config->read_only,
             .checks_writes = config->checks_writes,
             .guard = config->guard,
             .confirm = config->confirm,
@@ -213,7 +210,8 @@ static bool wait_settled(struct cluster *c, struct settle_waiter *waiter)
 
 static int start_threads(struct cluster *c)
 {
-    int rc = c->is_writable ? mover_start(kafka_policy_admin(c->policy)->mover) : 0;
+    const struct admin *admin = kafka_policy_admin(c->policy);
+    int rc = admin_kind(admin).writable ? mover_start(admin->mover) : 0;
     if (rc < 0)
         return rc;
     if (!c->engine) /* the controller thread still answers for `.state` */

@@ -35,10 +35,9 @@ struct cluster_config {
      * those that there are run here. */
     struct client *client;
     struct health_options health;
-    bool waits;     /* --wait */
-    bool strict;    /* --wait=strict */
-    bool notify;    /* a changed configuration is in force at once */
-    bool read_only; /* nothing will be changed */
+    bool waits;  /* --wait */
+    bool strict; /* --wait=strict */
+    bool notify; /* a changed configuration is in force at once */
     /* Gets the result of each mirror_cover(), on any thread. */
     void (*covered)(void *ctx, const struct commit *commit);
     void *ctx;

@@ -75,7 +75,7 @@ int find_source_or_mount(
     if (ret_mounted->mount)
         return 0;
     int rc = find_source(o, ret, ret_why);
-    if (rc == 0 && source_is_cluster_dir(ret))
+    if (rc == 0 && ret->kind.is_cluster_dir)
         *ret_mounted = mounted_by_directory(ret->name, patience_ms);
     return rc;
 }

@@ -30,7 +30,7 @@ void run_say(const char *fmt, ...)
 
 static const char *describe_access(const struct app *a)
 {
-    if (!a->source.can.writable)
+    if (!a->source.kind.writable)
         return "read-only";
     if (a->options->interactive && a->options->confirm == CONFIRM_ALL)
         return "writable, and each change asks first (`a` answers for its repetitions too)";

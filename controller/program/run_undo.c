@@ -52,13 +52,13 @@ static void add_mode(GString *command, const struct options *o, const struct sou
         add_word(command, "-o ", "norepair");
     if (o->raw)
         add_word(command, "-o ", "raw");
-    if (o->guard == GUARD_OFF && (o->interactive || source->can.live))
+    if (o->guard == GUARD_OFF && (o->interactive || source->kind.live))
         add_word(command, "-o ", "noguard");
     if (o->interactive) {
         add_word(command, "", "-i");
         return;
     }
-    add_word(command, "-o ", source->can.live ? "write" : "guard");
+    add_word(command, "-o ", source->kind.live ? "write" : "guard");
     add_word(command, "", "--run");
 }
 

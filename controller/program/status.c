@@ -72,7 +72,7 @@ static int read_from_source(struct app *a, char **ret_why)
     struct status *s = a->ctx;
     int rc = app_open(a, ret_why);
     /* The client exists once the user's files have been read, and `a->cluster` once the source has been. */
-    bool is_of_cluster = rc < 0 && rc != -EINVAL && a->source.can.live && a->client && !a->cluster;
+    bool is_of_cluster = rc < 0 && rc != -EINVAL && a->source.kind.live && a->client && !a->cluster;
     if (is_of_cluster && time_limit_has_passed() && client_has_reached_a_broker(a->client))
         return rc;
     if (is_of_cluster) {

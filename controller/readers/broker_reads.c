@@ -9,7 +9,7 @@ GPtrArray *brokers_ping(struct query *q, GHashTable *brokers)
 {
     GPtrArray *pings = g_ptr_array_new();
     g_autoptr(GArray) ids = ids_sorted_keys(brokers);
-    for (guint k = 0; q->facts.remote_brokers && k < ids->len; k++)
+    for (guint k = 0; q->kind.remote_brokers && k < ids->len; k++)
         g_ptr_array_add(pings, broker_ping(q, g_array_index(ids, int32_t, k)));
     return pings;
 }

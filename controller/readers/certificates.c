@@ -5,7 +5,7 @@
 
 static bool uses_tls(const struct query *q)
 {
-    return q->facts.remote_brokers && client_uses_tls(q->readers->config.client);
+    return q->kind.remote_brokers && client_uses_tls(q->readers->config.client);
 }
 
 void begin_certificate_checks(struct query *q)

@@ -35,7 +35,7 @@ static bool needs_last_write(const struct partition_info *p)
 /* The second search rules out that the newest message has only just arrived. */
 void correct_empty_searches(struct query *q, const struct inventory *v)
 {
-    if (!q->facts.remote_brokers || q->failure.err != 0)
+    if (!q->kind.remote_brokers || q->failure.err != 0)
         return;
     struct inventory empty = select_partitions(q, v, needs_last_write);
     q->reader->offsets(q, &empty, OFFSET_LAST_WRITE);

@@ -79,7 +79,7 @@ static void read_logs(struct query *q, struct barrier_bypass *bypass)
 struct barrier_bypass barrier_read_bypass(struct query *q)
 {
     struct barrier_bypass bypass = {.was_read = g_get_monotonic_time() < q->readers->barriers_stall_until_us};
-    if (!bypass.was_read || q->facts.service.group_hash != GROUP_HASH_KAFKA)
+    if (!bypass.was_read || q->readers->service.group_hash != GROUP_HASH_KAFKA)
         return bypass;
     struct failure earlier = query_take_failure(q);
     read_logs(q, &bypass);

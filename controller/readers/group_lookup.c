@@ -49,7 +49,7 @@ static GPtrArray *ask_candidates(struct query *q, const char *id)
     GPtrArray *answers = g_ptr_array_new();
     g_autoptr(GArray) brokers = query_brokers(q);
     const partition_leaders leaders = offsets_leaders_in_tree(q);
-    if (leaders.n > 0 && q->facts.service.group_hash == GROUP_HASH_KAFKA) {
+    if (leaders.n > 0 && q->readers->service.group_hash == GROUP_HASH_KAFKA) {
         ask_leader(q, brokers, &leaders, id, answers);
         return answers;
     }

@@ -212,7 +212,7 @@ struct group_proof group_proof_begin(struct query *q)
     struct group_proof p = {.routes = leaders.n > 0 ? leaders : recall_routes(q)};
     p.partitions = p.routes.n;
     p.has_topic = p.routes.n > 0;
-    p.topic_is_denied = leaders.n == 0 && q->facts.polled && offsets_topic_is_denied(q);
+    p.topic_is_denied = leaders.n == 0 && q->kind.polled && offsets_topic_is_denied(q);
     return p;
 }
 
@@ -243,7 +243,7 @@ void group_proof_send(struct query *q, struct group_proof *p)
     g_autoptr(GArray) ids = query_brokers(q);
     if (p->partitions > 0 && !p->denied && !q->readers->probes_allowed)
         try_one_probe(q, p);
-    p->probed = probe_ids(q->memory, p->denied ? 0 : p->partitions, q->facts.service.group_hash);
+    p->probed = probe_ids(q->memory, p->denied ? 0 : p->partitions, q->readers->service.group_hash);
     p->retry = RETRY_AFTER_PAUSE;
     memset(&p->brokers, 0, sizeof p->brokers);
     if (ids->len == 0) {
@@ -356,7 +356,7 @@ static int32_t count_unshown(struct query *q, const struct group_proof *p, const
 {
     bool is_unknown = topic->status == OFFSETS_UNKNOWN;
     /* A tree that is not polled would have the topic if it existed. Hosted brokers keep groups without the topic. */
-    if (is_unknown && (!q->facts.polled || are_hosted(q, p->cluster->broker)))
+    if (is_unknown && (!q->kind.polled || are_hosted(q, p->cluster->broker)))
         return 0;
     int32_t partitions = p->unreachable.err == 0 ? offsets_count_in_log_dirs(q, asked) : UNKNOWN;
     if (is_unknown && partitions == 0 && (groups->n > 0 || p->has_topic))
@@ -372,7 +372,7 @@ void group_proof_check(struct query *q, struct group_proof *p, const group_list 
         g_ptr_array_add(asked, b->metadata);
     const struct offsets_topic topic = offsets_topic_read(q, asked);
     int32_t partitions = topic.leaders.n;
-    if (topic.status != OFFSETS_SHOWN && q->facts.polled)
+    if (topic.status != OFFSETS_SHOWN && q->kind.polled)
         offsets_require_replicas(q);
     if (q->failure.err == 0)
         check_may_list_groups(q, p->cluster);

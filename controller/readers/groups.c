@@ -107,13 +107,13 @@ static bool select_from_list(struct query *q, const char *name, group_list *grou
 
 static bool select_group(struct query *q, const char *name, group_list *groups)
 {
-    return (q->facts.remote_brokers && live_find_group(q, name, groups)) || select_from_list(q, name, groups);
+    return (q->kind.remote_brokers && live_find_group(q, name, groups)) || select_from_list(q, name, groups);
 }
 
 void check_group_exists(struct query *q, const char *name)
 {
     group_list groups = {0};
-    if (!q->facts.remote_brokers || !live_has_just_listed(q, name))
+    if (!q->kind.remote_brokers || !live_has_just_listed(q, name))
         select_group(q, name, &groups);
 }
 
@@ -148,7 +148,7 @@ void forget_group(struct readers *readers, const char *name)
 struct group *read_group(struct query *q, const char *name, bool offsets)
 {
     group_list groups = {0};
-    bool recalled = q->facts.remote_brokers && live_recall_group(q, name, &groups);
+    bool recalled = q->kind.remote_brokers && live_recall_group(q, name, &groups);
     if (!recalled && !select_group(q, name, &groups))
         return NULL;
     if (!groups.items->is_new)
@@ -312,9 +312,9 @@ struct group *read_group_with_ends(struct query *q, const char *name)
     check_topics_known(q, g);
     /* A service without an offsets topic may describe any name as an empty group. A mistyped name would then show no
      * lag, so check it against the list. */
-    if (g->members.n == 0 && q->facts.polled && !lookup_topic_exists(q->tree, OFFSETS_TOPIC))
+    if (g->members.n == 0 && q->kind.polled && !lookup_topic_exists(q->tree, OFFSETS_TOPIC))
         select_from_list(q, name, &(group_list){0});
-    if (q->failure.err == 0 && q->facts.remote_brokers && live_hides_topics(q))
+    if (q->failure.err == 0 && q->kind.remote_brokers && live_hides_topics(q))
         query_fail(q, EACCES, HIDDEN_OFFSETS, g->name);
     return q->failure.err == 0 ? g : NULL;
 }
@@ -367,7 +367,7 @@ static void check_empty_groups(struct query *q, const group_list *groups)
         if (!g->state || !shows_no_partition(g))
             continue;
         if (!has_asked)
-            may_hide = q->facts.remote_brokers && live_hides_topics(q);
+            may_hide = q->kind.remote_brokers && live_hides_topics(q);
         has_asked = true;
         check_topics_known(q, g);
         if (may_hide)

@@ -36,7 +36,7 @@ static GPtrArray *names_to_try(struct query *q, const struct DescribeAclsRespons
         const char *longer = query_format(q, "%s" ACCESS_PROBE, name);
         if (resource->PatternType == PATTERN_PREFIXED && !topic_name_why_bad(longer))
             name = longer;
-        bool would_be_created = lookup_is_internal(name) && !q->facts.kraft; /* See metadata_add_topic(). */
+        bool would_be_created = lookup_is_internal(name) && !q->kraft; /* See metadata_add_topic(). */
         if (!topic_name_why_bad(name) && !would_be_created && !lookup_topic_exists(q->tree, name))
             g_hash_table_add(names, g_strdup(name));
     }
@@ -112,10 +112,10 @@ void live_check_complete(struct query *q, const struct inventory *v)
         all_respond &= b->responds;
     }
     /* Without a request by name, a hidden topic's logs look like those of a deleted one. */
-    bool names_none = q->facts.polled && client_names_no_topics(q->readers->config.client);
+    bool names_none = q->kind.polled && client_names_no_topics(q->readers->config.client);
     if (q->failure.err != 0 || (all_searched && !names_none))
         return;
-    if (names_none || (!all_respond && q->facts.polled))
+    if (names_none || (!all_respond && q->kind.polled))
         check_topic_access(q);
     else if (live_hides_topics(q))
         query_fail(q, EACCES, NEEDS_DESCRIBE);

@@ -37,7 +37,7 @@ void add_brokers(struct query *q, struct inventory *v)
     g_autoptr(GPtrArray) of_kraft = v->whole ? mirror_children(q->tree, "/kraft/brokers") : NULL;
     for (guint k = 0; known && k < known->len; k++)
         g_hash_table_add(set, GINT_TO_POINTER(g_array_index(known, int32_t, k)));
-    for (guint k = 0; of_kraft && q->facts.remote_brokers && k < of_kraft->len; k++)
+    for (guint k = 0; of_kraft && q->kind.remote_brokers && k < of_kraft->len; k++)
         g_hash_table_add(set, GINT_TO_POINTER((int32_t)g_ascii_strtoll(of_kraft->pdata[k], NULL, 10)));
     FOREACH_PARTITION (t, p, v)
         WIRE_FOREACH (r, p->replicas)
@@ -202,10 +202,10 @@ struct topic_info *read_topic(struct query *q, const char *name, struct inventor
 
 bool check_tells_isr(struct query *q)
 {
-    if (q->facts.service.hides_isr)
+    if (q->readers->service.hides_isr)
         query_fail(
                 q, EOPNOTSUPP, "the cluster does not tell which replicas are in sync: its ISR always has all of them");
-    return !q->facts.service.hides_isr;
+    return !q->readers->service.hides_isr;
 }
 
 bool check_described(struct query *q, const struct topic_info *t)

@@ -121,7 +121,7 @@ static void drop_deleted_topics(struct query *q, struct inventory *v)
 {
     topic_names names = {0};
     WIRE_FOREACH (t, v->topics) {
-        bool in_zookeeper = !q->facts.polled && lookup_topic_exists(q->tree, t->name);
+        bool in_zookeeper = !q->kind.polled && lookup_topic_exists(q->tree, t->name);
         if (!in_zookeeper && has_no_log(v, t))
             *wire_add(q->memory, names) = t->name;
     }
@@ -171,10 +171,10 @@ void live_logs_read(struct query *q, struct inventory *v, const GPtrArray *reque
     for (guint k = 0; k < requests->len; k++)
         read_broker(q, v, &v->brokers.items[k], requests->pdata[k]);
     /* The tree of --clone was read once, so it also lacks the topics that are newer. */
-    bool follows_zookeeper = q->facts.in_zookeeper && q->readers->config.source.health;
+    bool follows_zookeeper = q->kind.in_zookeeper && q->readers->config.source.health;
     if (v->whole && follows_zookeeper)
         drop_removed_topics(q, v);
-    if (v->whole && !q->facts.kraft)
+    if (v->whole && !q->kraft)
         drop_deleted_topics(q, v);
 }
 

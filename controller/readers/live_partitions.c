@@ -266,7 +266,7 @@ void live_find_stalled(struct query *q, struct inventory *v)
     g_autoptr(GPtrArray) sent = g_ptr_array_new();
     bool needs_min_isr = false;
     /* The guards do not protect a partition that looks empty, so check that it has no uncommitted messages either. */
-    if (q->facts.remote_brokers)
+    if (q->kind.remote_brokers)
         send_offset_requests(q, v, LOG_END, sent);
     FOREACH_PARTITION (t, p, v)
         needs_min_isr |= may_be_stalled(v, p);
@@ -315,7 +315,7 @@ Request *live_moves_send(struct query *q, const struct inventory *v)
     r->question.channel = CHANNEL_FORWARDED;
     body->TimeoutMs = r->question.timeout_ms = CLIENT_SILENCE_MS;
     bool listed = metadata_find_broker(q->metadata, q->metadata->ControllerId); /* the tree may lack the controller */
-    bool forwards = q->facts.kraft || !listed;
+    bool forwards = q->kraft || !listed;
     return query_send(q, forwards ? v->metadata_broker : q->metadata->ControllerId, r);
 }
 

@@ -225,7 +225,7 @@ bool live_topics(struct query *q, struct inventory *v, const topic_names *names)
     query_pause(0);
     incomplete = ask_again(q, v, &incomplete, -1);
     /* Only ZooKeeper's tree is sure to be current. Any other may still have a topic that has been deleted. */
-    if (q->facts.in_zookeeper)
+    if (q->kind.in_zookeeper)
         mark_unknown(q, v, &incomplete);
     return true;
 }

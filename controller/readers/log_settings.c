@@ -82,7 +82,7 @@ static void read_hosted(struct query *q, const struct inventory *v)
 
 void read_log_settings(struct query *q, const struct inventory *v)
 {
-    if (q->facts.remote_brokers)
+    if (q->kind.remote_brokers)
         read_live(q, v);
     else if (v->topics.n > 0)
         read_hosted(q, v);

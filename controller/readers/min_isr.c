@@ -233,7 +233,7 @@ const char *tree_min_isr(struct query *q, struct inventory *v)
                 p->min_isr = default_of(q, &d, p->leader >= 0 ? p->leader : stand_in);
         }
     }
-    if (!d.why_assumed || !q->facts.remote_brokers)
+    if (!d.why_assumed || !q->kind.remote_brokers)
         return NULL;
     query_log(q, 0, "this assumes that %s " MIN_ISR ": %s",
             has_any ? "all properties files have the same" : "no properties file sets", d.why_assumed);

@@ -12,7 +12,7 @@ static int reread(struct query *q, char **ret_why)
     g_autoptr(Bytes) moves = lookup_data(q->tree, REASSIGN_PARTITIONS);
     if (err == 0 && bytes_error(moves) == EOPNOTSUPP)
         err = explain(EOPNOTSUPP, ret_why, "the cluster does not report which partitions are being reassigned%s",
-                q->facts.kraft ? "" : "; before Kafka 2.4, use zk://");
+                q->kraft ? "" : "; before Kafka 2.4, use zk://");
     else if (err == 0 && bytes_error(moves))
         err = explain(bytes_error(moves), ret_why,
                 "the cluster does not report to this user which partitions are being reassigned");
@@ -92,7 +92,7 @@ static void warn_of_untold_cordons(struct query *q, struct plan_needs needs, con
         if (broker_ids_contain(needs.drained, r->broker))
             continue;
         bool withheld = r->err != 0 && r->question.version >= FIRST_VERSION_WITH_CORDONS;
-        if (q->facts.polled && (is_silent(r) || withheld))
+        if (q->kind.polled && (is_silent(r) || withheld))
             query_log(q, 0, "the plan may use broker %d, which may be down or cordoned: %s", r->broker, r->why);
     }
 }
@@ -103,7 +103,7 @@ static int ask_live_brokers(struct query *q, struct plan_needs needs, struct dra
 {
     g_autoptr(GArray) live = lookup_brokers(q->tree);
     g_autoptr(GPtrArray) requests = g_ptr_array_new();
-    bool polled = q->facts.polled, all = searches_all(q, needs);
+    bool polled = q->kind.polled, all = searches_all(q, needs);
     for (guint i = 0; i < live->len; i++) {
         int32_t id = g_array_index(live, int32_t, i);
         bool searched = polled && (all || broker_ids_contain(needs.drained, id));
@@ -119,10 +119,10 @@ static int ask_live_brokers(struct query *q, struct plan_needs needs, struct dra
 
 int read_plan_facts(struct query *q, struct plan_needs needs, struct draft *d)
 {
-    int err = q->facts.polled ? reread(q, &d->why) : 0;
-    if (err != 0 || !q->reader || (needs.places_nothing && !q->facts.polled))
+    int err = q->kind.polled ? reread(q, &d->why) : 0;
+    if (err != 0 || !q->reader || (needs.places_nothing && !q->kind.polled))
         return err;
-    if (q->facts.remote_brokers)
+    if (q->kind.remote_brokers)
         return ask_live_brokers(q, needs, d);
     const topic_names one = {.items = &needs.topic, .n = 1};
     disk_space_measure(q, needs.topic ? &one : NULL, d->space);

@@ -11,7 +11,8 @@ void query_init(struct query *q, struct readers *readers, const char *path)
     *q = (struct query){.readers = readers,
             .reader = readers->reader,
             .tree = readers->config.tree,
-            .facts = readers_facts(readers),
+            .kind = readers->config.source.kind,
+            .kraft = readers_is_kraft(readers),
             .path = path,
             .began_ms = monotonic_ms(),
             .epoch = NO_EPOCH,
@@ -137,7 +138,7 @@ void query_require_current(struct query *q, bool reassuring)
     if (query_health(q).up)
         return;
     g_autofree char *status = source->status(source->ctx);
-    if (q->facts.running || reassuring)
+    if (q->kind.live || reassuring)
         query_fail(q, ETIMEDOUT, "the present state is unknown: %s", status);
     else
         query_log(q, 0, "this may be out of date: %s", status);
@@ -205,7 +206,7 @@ GArray *brokers_down(const struct query *q)
 
 bool broker_is_fenced(const struct query *q, int32_t broker)
 {
-    if (!q->facts.remote_brokers || lookup_is_registered(q->tree, broker) || !q->facts.kraft)
+    if (!q->kind.remote_brokers || lookup_is_registered(q->tree, broker) || !q->kraft)
         return false;
     g_autoptr(GArray) down = brokers_down(q);
     return g_array_binary_search(down, &broker, id_compare, NULL);
@@ -242,7 +243,7 @@ Request *query_send(struct query *q, int32_t broker, Request *r)
 
 void query_prepare_brokers(struct query *q)
 {
-    g_autoptr(GArray) brokers = q->facts.remote_brokers ? lookup_brokers(q->tree) : NULL;
+    g_autoptr(GArray) brokers = q->kind.remote_brokers ? lookup_brokers(q->tree) : NULL;
     for (guint k = 0; brokers && k < brokers->len; k++) {
         Request *ping = metadata_request();
         request_detach(ping);

@@ -23,9 +23,10 @@ struct failure {
 
 struct query {
     struct readers *readers;
-    const struct cluster_reader *reader; /* this and `tree` are copied from `readers` */
+    const struct cluster_reader *reader; /* this, `tree` and `kind` are copied from `readers` */
     struct mirror *tree;
-    struct cluster_facts facts;
+    struct cluster_kind kind;
+    bool kraft;          /* readers_is_kraft(), when the query began or last polled the tree */
     const char *path;    /* the path that the query's lines in `.state/errors` name */
     bool quiet;          /* do not write the query's failure to `.state/errors` */
     bool has_fresh_tree; /* reread.h polls only the configs of brokers, because the rest has just been read */

@@ -1,5 +1,6 @@
 #include "controller/readers/readers.h"
 
+#include "controller/kafka/dialect.h"
 #include "controller/readers/fetch.h"
 #include "controller/readers/inventory.h"
 #include "controller/readers/series.h"
@@ -8,9 +9,9 @@ struct readers *readers_new(const struct readers_config *config)
 {
     struct readers *r = g_new0(struct readers, 1);
     r->config = *config;
-    if (config->client)
+    if (config->source.kind.remote_brokers)
         r->reader = &live_reader;
-    else if (config->brokers && config->brokers->inspect)
+    else if (config->source.kind.hosted_brokers)
         r->reader = &hosted_reader;
     r->service = service_of_tree(config->tree);
     r->polled_broker = -1;
@@ -37,4 +38,9 @@ void readers_free(struct readers *r)
     all_series_free(r->series);
     pthread_mutex_destroy(&r->lock);
     g_free(r);
+}
+
+bool readers_is_kraft(const struct readers *r)
+{
+    return mirror_exists(r->config.tree, DIALECT_KRAFT);
 }

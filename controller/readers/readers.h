@@ -8,7 +8,7 @@
  *
  *   tree         the mount's in-memory copy of the cluster's metadata, in the layout of Kafka's znodes
  *   polled tree  a tree that is built from the brokers' responses, and so can be stale
- *   live         brokers that run elsewhere and are asked over the network
+ *   remote       brokers that run elsewhere and are asked over the network, by the files live_*.c
  *   hosted       brokers that run in this process; they serve no messages
  *   staged       the offsets and sizes that a user has told hosted brokers to report (kafka/staged.h)
  *   silent       a broker that does not respond before the timeout
@@ -17,7 +17,6 @@
  *
  * The main headers:
  *
- *   facts.h      what kind of cluster it is
  *   query.h      a query's deadline, failure, memory and requests
  *   reread.h     brings a tree that can be stale up to date
  *   inventory.h  topics, replicas, sizes and offsets, from live or from hosted brokers
@@ -31,7 +30,7 @@
 #include <pthread.h>
 #include <stdatomic.h>
 #include "controller/kafka/ports.h"
-#include "controller/readers/facts.h"
+#include "controller/kafka/service.h"
 #include "fs/base/journal.h"
 #include "fs/tree/mirror.h"
 
@@ -76,7 +75,5 @@ struct readers {
 struct readers *readers_new(const struct readers_config *config);
 /* No query may be running. */
 void readers_free(struct readers *r);
-/* Any thread may call this. A query keeps a copy of the result in `facts`. */
-struct cluster_facts readers_facts(const struct readers *r);
-/* As `polled` of the facts, but without taking the lock of the tree. */
-bool readers_are_polled(const struct readers *r);
+/* Returns whether the cluster runs KRaft now. It asks the tree, because a cluster can migrate while it is mounted. */
+bool readers_is_kraft(const struct readers *r);

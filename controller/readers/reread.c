@@ -12,7 +12,7 @@
 static int take_reading(struct query *q, struct reading r, char **ret_why)
 {
     g_autofree char *why = r.why;
-    q->facts = readers_facts(q->readers);
+    q->kraft = readers_is_kraft(q->readers);
     if (r.connected)
         q->readers->polled_broker = r.broker;
     return r.err == 0 ? 0 : explain(r.err, ret_why, "%s", why);
@@ -118,7 +118,7 @@ int tree_unreadable(struct mirror *m, const char *path, const char *what, char *
 int query_reread_unknown(struct query *q, const char *part, const char *path, const char *what, char **ret_why)
 {
     int err = query_reread(q, part, ret_why);
-    return err != 0 || !q->facts.polled ? err : tree_unreadable(q->tree, path, what, ret_why);
+    return err != 0 || !q->kind.polled ? err : tree_unreadable(q->tree, path, what, ret_why);
 }
 
 static void add_stored_overrides(struct mirror *tree, const GPtrArray *topics, GHashTable *all, char **ret_why)
@@ -134,7 +134,7 @@ static void add_stored_overrides(struct mirror *tree, const GPtrArray *topics, G
 
 Request *overrides_send(struct query *q, const GPtrArray *topics, const char *const *keys)
 {
-    if (!q->facts.polled || topics->len == 0)
+    if (!q->kind.polled || topics->len == 0)
         return NULL;
     Request *r = request_new(&DescribeConfigsRequest_message, /* the first with ConfigSource */ 1);
     /* An empty description proves nothing, and an old broker may know none of the keys. Every broker knows this one. */

@@ -62,7 +62,7 @@ static Request *ask_once(struct query *q, int32_t broker)
 
 void settings_ask(struct query *q, const GArray *ids)
 {
-    for (guint i = 0; q->facts.remote_brokers && i < ids->len; i++)
+    for (guint i = 0; q->kind.remote_brokers && i < ids->len; i++)
         ask_once(q, g_array_index(ids, int32_t, i));
 }
 
@@ -70,7 +70,7 @@ int settings_describe(struct query *q, int32_t broker, const char *const *keys, 
         GHashTable *in_file, char **ret_why)
 {
     const struct brokers_port *brokers = q->readers->config.brokers;
-    if (!q->facts.remote_brokers)
+    if (!q->kind.remote_brokers)
         return brokers->describe(brokers->ctx, broker, keys, effective, in_file, ret_why);
     Request *request = ask_once(q, broker);
     query_wait(q, request);
@@ -101,7 +101,7 @@ const char *settings_inherited_value(const struct DescribeConfigsResponse *respo
 
 bool settings_omit(struct query *q, int32_t broker, const char *key)
 {
-    return q->facts.polled && !find_entry(query_wait(q, ask_once(q, broker)), key);
+    return q->kind.polled && !find_entry(query_wait(q, ask_once(q, broker)), key);
 }
 
 const struct DescribeConfigsResponse *settings_of_topic(struct query *q, const char *topic)

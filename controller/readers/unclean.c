@@ -9,7 +9,7 @@
 
 static bool has_quorum(struct query *q)
 {
-    return q->facts.polled && q->facts.kraft;
+    return q->kind.polled && q->kraft;
 }
 
 /* The query keeps the request in `*kept`, because one write can need the response for thousands of topics. */
@@ -94,7 +94,7 @@ void unclean_default_read(struct query *q, struct unclean_default *ret)
     for (guint i = 0; i < all->len; i++) {
         const struct broker_settings *s = &g_array_index(all, struct broker_settings, i);
         bool told = s->effective && g_hash_table_contains(s->effective, UNCLEAN);
-        if (!q->facts.polled)
+        if (!q->kind.polled)
             ret->on |= is_on_in_znodes(q->tree, s->id);
         if (told)
             ret->on |= requirements_is_true(s->effective, UNCLEAN);

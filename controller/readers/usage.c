@@ -22,16 +22,16 @@ static struct topic_usage *wanted_at(const struct usage *u, guint k)
 static bool read_topics(struct query *q, struct usage *u, struct inventory *v)
 {
     const struct cluster_reader *reader = q->reader;
-    bool whole = u->find_hidden && q->facts.remote_brokers;
+    bool whole = u->find_hidden && q->kind.remote_brokers;
     topic_names names = {0};
     for (guint k = 0; k < u->topics->len; k++) {
         struct topic_usage *wanted = wanted_at(u, k);
-        wanted->uncounted = !q->facts.remote_brokers && !staged_has(q->tree, STAGED_OFFSETS, wanted->name);
+        wanted->uncounted = !q->kind.remote_brokers && !staged_has(q->tree, STAGED_OFFSETS, wanted->name);
         u->uncounted |= wanted->uncounted;
         if (!wanted->uncounted || staged_has(q->tree, STAGED_SIZES, wanted->name))
             *wire_add(q->memory, names) = wanted->name;
     }
-    if (!q->facts.remote_brokers && (!reader || names.n == 0))
+    if (!q->kind.remote_brokers && (!reader || names.n == 0))
         return false;
     bool known = reader->topics(q, v, whole ? NULL : &names);
     if (known && whole) {
@@ -108,7 +108,7 @@ static void read_last_writes(struct query *q, const struct usage *u, const struc
     }
     inventory_sort(&aging);
     struct failure earlier = query_take_failure(q);
-    if (aging.topics.n > 0 && q->facts.remote_brokers)
+    if (aging.topics.n > 0 && q->kind.remote_brokers)
         q->reader->offsets(q, &aging, OFFSET_LAST_WRITE);
     q->failure = earlier;
     for (guint k = 0; k < u->topics->len; k++) {
@@ -155,7 +155,7 @@ static void read_messages(struct query *q, struct usage *u, struct inventory *v)
                 p->time_ms = MAX(then_ms - wanted_at(u, k)->retention_ms, 1);
     }
     g_autoptr(GPtrArray) logs = NULL; /* The hosted reader reads the logs with the offsets. */
-    if (q->facts.remote_brokers && !v->whole)
+    if (q->kind.remote_brokers && !v->whole)
         logs = live_logs_send(q, v);
     q->reader->offsets(
             q, v, OFFSET_START | OFFSET_END | OFFSET_AT_TIME | (u->detail == USAGE_ALL ? OFFSET_LAST_WRITE : 0));
@@ -235,7 +235,7 @@ void usage_read(struct query *q, struct usage *u)
         wants_groups |= u->detail == USAGE_READERS && !wanted_at(u, k)->empty;
     }
     keep_failure(q, u);
-    if (wants_groups && (described || !q->facts.remote_brokers))
+    if (wants_groups && (described || !q->kind.remote_brokers))
         read_groups(q, u);
     keep_failure(q, u);
 }

@@ -171,7 +171,7 @@ static void check_acl_file(
 {
     if (tree_unreadable(a->mirror, wanted->path, "ACLs", NULL) == EOPNOTSUPP)
         complain(c, wanted->origin, "the cluster has no authorizer, so it cannot have ACLs");
-    for (guint i = 0; admin_facts(a).service.numbers_principals && i < wanted->acls->len; i++) {
+    for (guint i = 0; a->readers->service.numbers_principals && i < wanted->acls->len; i++) {
         const struct acl *acl = &g_array_index(wanted->acls, struct acl, i);
         if (acl_is_named(acl) && !(old && acls_contain(old->acls, acl)))
             complain(c, wanted->origin,

@@ -201,8 +201,8 @@ static void free_mount(void *mounted)
     g_free(m);
 }
 
-const struct source_kind bootstrap_kind = {
-        .can = {.writable = true, .live = true, .remote_brokers = true, .polled = true},
+const struct source_ops bootstrap_source_ops = {
+        .kind = {.writable = true, .live = true, .remote_brokers = true, .polled = true},
         .probe = probe,
         .complete = complete,
         .check = check,

@@ -1,5 +1,5 @@
 #pragma once
 /* kafka://HOST[:PORT],...: a running cluster, through its bootstrap servers. */
-#include "controller/source/kind.h"
+#include "controller/source/ops.h"
 
-extern const struct source_kind bootstrap_kind;
+extern const struct source_ops bootstrap_source_ops;

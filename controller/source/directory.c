@@ -92,7 +92,7 @@ static int open_store(
         struct source *s, const struct source_mount *mount, const struct store_config *config, char **ret_why)
 {
     g_autofree char *metadata = store_dir(s);
-    bool create = s->can.writable, read_only = !s->can.writable;
+    bool create = s->kind.writable, read_only = !s->kind.writable;
     int rc = store_open_lmdb(metadata, create, read_only, config, &s->store, ret_why);
     if (may_try_again(s, rc, NULL, ret_why))
         rc = store_open_lmdb(metadata, create, read_only, config, &s->store, ret_why);
@@ -128,7 +128,7 @@ static int load_mirror(struct source *s, const struct source_mount *mount, char 
     chroot_filter_free(filter);
     if (rc == 0 && (result == CHROOT_OTHER || result == CHROOT_FOREIGN))
         journal_error(mount->errors, 0, "/", "%s: %s%s", s->name, text, result == CHROOT_OTHER ? "; " EXTRACT : "");
-    if (rc == 0 && s->options.adopt && s->can.hosts_brokers)
+    if (rc == 0 && s->options.adopt && s->kind.hosted_brokers)
         adopted_note(metadata);
     return rc;
 }
@@ -192,8 +192,8 @@ static int load(const struct source *s, char **ret_why)
     return rc;
 }
 
-const struct source_kind directory_kind = {
-        .can = {.writable = true, .hosts_brokers = true},
+const struct source_ops directory_source_ops = {
+        .kind = {.writable = true, .is_cluster_dir = true, .hosted_brokers = true},
         .probe = probe,
         .check = check,
         .open = open_store,

@@ -57,7 +57,7 @@ static int open_store(const struct source *s, const struct source_mount *mount, 
             .roots = path_roots(),
             .needed = "brokers",
             .session_timeout_ms = SESSION_TIMEOUT_MS,
-            .read_only = !s->can.writable,
+            .read_only = !s->kind.writable,
             .mirror = mount->mirror,
             .settle = mount->settle,
             .told = note_outcome,
@@ -128,7 +128,7 @@ static int ensemble_open(
     pthread_mutex_init(&e->lock, NULL);
     s->state = e;
     const struct awaited_mount awaited = {mount->mirror, mount->settle, mount->errors};
-    e->awaited = s->can.writable ? awaited_new(&awaited, monotonic_ms) : NULL;
+    e->awaited = s->kind.writable ? awaited_new(&awaited, monotonic_ms) : NULL;
     int rc = e->awaited ? awaited_start(e->awaited) : 0;
     if (rc < 0)
         return explain(rc, ret_why, "cannot start a thread: %s", strerror(-rc));
@@ -232,8 +232,8 @@ static void ensemble_free(void *ensemble)
     g_free(e);
 }
 
-const struct source_kind ensemble_kind = {
-        .can = {.writable = true, .live = true, .remote_brokers = true},
+const struct source_ops ensemble_source_ops = {
+        .kind = {.writable = true, .live = true, .remote_brokers = true, .in_zookeeper = true},
         .probe = probe,
         .check = ensemble_check,
         .open = ensemble_open,

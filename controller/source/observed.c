@@ -115,8 +115,8 @@ static struct source_health health_kraft(const struct source *s)
     return kraft_health(s->store);
 }
 
-const struct source_kind kraft_kind = {
-        .can = {.remote_brokers = true},
+const struct source_ops kraft_source_ops = {
+        .kind = {.remote_brokers = true},
         .probe = probe_kraft,
         .check = check_kraft,
         .open = open_kraft,
@@ -167,7 +167,7 @@ static struct source_health health_saved(const struct source *s)
     return (struct source_health){.up = true, .age_ms = -1};
 }
 
-const struct source_kind saved_kind = {
+const struct source_ops saved_source_ops = {
         .probe = probe_saved,
         .check = check_saved,
         .open = open_saved,

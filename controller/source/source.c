@@ -11,13 +11,13 @@
 #include "fs/store/tree_text.h"
 
 /* Probed in this order. The last one takes any name. */
-static const struct source_kind *const kinds[] = {
-        &bootstrap_kind, &ensemble_kind, &kraft_kind, &saved_kind, &directory_kind};
+static const struct source_ops *const sources[] = {
+        &bootstrap_source_ops, &ensemble_source_ops, &kraft_source_ops, &saved_source_ops, &directory_source_ops};
 
 /* A running cluster and a KRaft log are one cluster by nature. */
 static bool may_have_chroots(const struct source *s)
 {
-    return !s->can.remote_brokers;
+    return !s->kind.remote_brokers;
 }
 
 static bool is_cluster(enum chroot_result result)
@@ -28,26 +28,26 @@ static bool is_cluster(enum chroot_result result)
 int source_find(const struct source_options *o, struct source *ret, char **ret_why)
 {
     *ret = (struct source){.options = *o};
-    for (size_t i = 0; i < G_N_ELEMENTS(kinds) && !ret->name; i++) {
-        ret->kind = kinds[i];
-        ret->name = kinds[i]->probe(o);
+    for (size_t i = 0; i < G_N_ELEMENTS(sources) && !ret->name; i++) {
+        ret->ops = sources[i];
+        ret->name = sources[i]->probe(o);
     }
-    ret->can = ret->kind->can;
-    ret->can.writable &= !o->read_only && (o->write || !ret->can.live);
-    ret->can.hosts_brokers &= ret->can.writable;
-    ret->cluster_dir = ret->can.hosts_brokers ? ret->name : NULL;
-    if (!ret->can.polled && (o->cluster_id || o->refresh_ms >= 0))
+    ret->kind = ret->ops->kind;
+    ret->kind.writable &= !o->read_only && (o->write || !ret->kind.live);
+    ret->kind.hosted_brokers &= ret->kind.writable;
+    ret->cluster_dir = ret->kind.hosted_brokers ? ret->name : NULL;
+    if (!ret->kind.polled && (o->cluster_id || o->refresh_ms >= 0))
         return explain(-EINVAL, ret_why, "-o %s applies only to kafka://", o->cluster_id ? "cluster_id" : "refresh");
-    if (o->norepair && ret->kind != &directory_kind)
+    if (o->norepair && !ret->kind.is_cluster_dir)
         return explain(-EINVAL, ret_why, "-o norepair applies only to a cluster directory");
-    if (o->autocreate && ret->kind != &directory_kind)
+    if (o->autocreate && !ret->kind.is_cluster_dir)
         return explain(-EINVAL, ret_why, "-o autocreate applies only to a cluster directory");
     if (o->chroot && !may_have_chroots(ret))
         return explain(-EINVAL, ret_why,
                 "--chroot applies only to saved ZooKeeper data, dumps and cluster directories; for a running ensemble, "
                 "use zk://HOST:PORT/CHROOT");
-    int rc = ret->kind->complete ? ret->kind->complete(ret, ret_why) : 0;
-    return rc < 0 ? rc : ret->kind->check(ret, ret_why);
+    int rc = ret->ops->complete ? ret->ops->complete(ret, ret_why) : 0;
+    return rc < 0 ? rc : ret->ops->check(ret, ret_why);
 }
 
 int source_client_new(const struct source *s, struct client **ret, char **ret_why)
@@ -58,22 +58,17 @@ int source_client_new(const struct source *s, struct client **ret, char **ret_wh
             .settings = s->client_settings,
             .detour = s->options.detour,
             .polls_once = s->scope != NULL};
-    return s->can.remote_brokers ? client_new(&config, ret, ret_why) : 0;
+    return s->kind.remote_brokers ? client_new(&config, ret, ret_why) : 0;
 }
 
 void source_clear(struct source *s)
 {
     if (s->state)
-        s->kind->free(s->state);
+        s->ops->free(s->state);
     g_clear_pointer(&s->client_settings, g_hash_table_unref);
     g_free(s->name);
     g_free(s->origin);
     *s = (struct source){0};
-}
-
-bool source_is_cluster_dir(const struct source *s)
-{
-    return s->kind->can.hosts_brokers;
 }
 
 /* ---- mounted ---- */
@@ -97,9 +92,9 @@ static int load_cluster(struct source *s, const struct source_mount *mount, char
 int source_open(struct source *s, const struct source_mount *mount, const struct store_config *config, char **ret_why)
 {
     s->errors = mount->errors;
-    int rc = s->kind->open(s, mount, config, ret_why);
-    if (rc == 0 && s->kind->load_mirror)
-        rc = s->kind->load_mirror(s, mount, ret_why);
+    int rc = s->ops->open(s, mount, config, ret_why);
+    if (rc == 0 && s->ops->load_mirror)
+        rc = s->ops->load_mirror(s, mount, ret_why);
     else if (rc == 0 && may_have_chroots(s))
         rc = load_cluster(s, mount, ret_why);
     else if (rc == 0)
@@ -109,33 +104,33 @@ int source_open(struct source *s, const struct source_mount *mount, const struct
 
 void source_close(struct source *s)
 {
-    if (s->state && s->kind->stop)
-        s->kind->stop(s->state);
+    if (s->state && s->ops->stop)
+        s->ops->stop(s->state);
     if (s->store)
         store_close(s->store);
 }
 
 gen_t source_feed(struct source *s, const struct commit *commit)
 {
-    return s->kind->feed ? s->kind->feed(s->state, commit) : 0;
+    return s->ops->feed ? s->ops->feed(s->state, commit) : 0;
 }
 
 void source_connection(struct source *s, enum store_state state, const char *why)
 {
-    if (s->kind->connection)
-        s->kind->connection(s->state, state, why);
+    if (s->ops->connection)
+        s->ops->connection(s->state, state, why);
 }
 
 static char *status(void *source)
 {
     const struct source *s = source;
-    return s->kind->status(s);
+    return s->ops->status(s);
 }
 
 static struct source_health health(void *source)
 {
     const struct source *s = source;
-    return s->kind->health ? s->kind->health(s) : (struct source_health){.up = true};
+    return s->ops->health ? s->ops->health(s) : (struct source_health){.up = true};
 }
 
 static int probe_store(void *source, char **ret_why)
@@ -159,9 +154,7 @@ struct source_port source_port(struct source *s, const char *label)
             .probe_store = probe_store,
             .copy_store = copy_store,
             .incomplete = atomic_load(&s->incomplete),
-            .live = s->can.live,
-            .polled = s->can.polled,
-            .is_cluster_dir = source_is_cluster_dir(s)};
+            .kind = s->kind};
 }
 
 /* ---- offline ---- */
@@ -190,19 +183,19 @@ static int refuse_tree(const struct source *s, const char *text, char **why)
 static int read_tree(const struct source *s, const struct source_reader *reader, bool needs_cluster, char **ret_why)
 {
     if (!may_have_chroots(s))
-        return s->kind->read(s, reader, ret_why);
+        return s->ops->read(s, reader, ret_why);
     struct faults faults = {.reader = reader};
     struct chroot_filter *filter = chroot_filter_new(s->options.chroot, reader->visit, reader->arg);
     const struct source_reader filtered = {
             chroot_filter_add, filter, note_fault, &faults, reader->is_repeated, reader->is_mounted};
-    int rc = s->kind->read(s, &filtered, ret_why);
+    int rc = s->ops->read(s, &filtered, ret_why);
     g_autofree char *fault = faults.first, *text = NULL;
     enum chroot_result result = chroot_filter_finish(filter, &text);
     chroot_filter_free(filter);
     if (rc == 0 && fault && !reader->fault)
         return explain(-EUCLEAN, ret_why, "%s: damaged: %s", s->name, fault);
-    if (rc == 0 && s->kind->judge)
-        result = s->kind->judge(s, result, &text);
+    if (rc == 0 && s->ops->judge)
+        result = s->ops->judge(s, result, &text);
     if ((rc < 0 && rc != -EUCLEAN) || fault || !text)
         return rc;
     if (result == CHROOT_ABSENT || (needs_cluster && !is_cluster(result)))
@@ -219,8 +212,8 @@ int source_read(const struct source *s, const struct source_reader *reader, char
 
 int source_dump(const struct source *s, char **ret_why)
 {
-    if (s->kind->dump && !s->options.chroot)
-        return s->kind->dump(s, ret_why);
+    if (s->ops->dump && !s->options.chroot)
+        return s->ops->dump(s, ret_why);
     struct tree_text *text = tree_text_new();
     int rc = read_tree(s, &(struct source_reader){.visit = tree_text_add, .arg = text}, false, ret_why);
     int written = rc == 0 || rc == -EUCLEAN ? tree_text_print(text, stdout) : 0;
@@ -235,5 +228,5 @@ int source_dump(const struct source *s, char **ret_why)
 
 int source_load(const struct source *s, char **ret_why)
 {
-    return s->kind->load(s, ret_why);
+    return s->ops->load(s, ret_why);
 }

@@ -1,7 +1,7 @@
 #pragma once
 /*
- * SOURCE on the command line: which kind it is, and how its tree is read. Callers go by the capabilities, never by the
- * kind. To add a kind, see kind.h.
+ * SOURCE on the command line: what it names, and how its tree is read. Callers test the flags in `kind`, and never
+ * `ops`. To add a source, see ops.h.
  *
  * Functions that return an int return 0, or -errno with one line in `*ret_why` (to be freed).
  */
@@ -37,14 +37,6 @@ struct source_options {
     char *(*find_mount)(const char *directory, int *ret_copy);
 };
 
-struct source_capabilities {
-    bool writable;
-    bool live;           /* writes change a running cluster: they need -o write, and have guards by default */
-    bool hosts_brokers;  /* its controller and brokers run in this process */
-    bool remote_brokers; /* its brokers run elsewhere and answer requests */
-    bool polled;         /* its tree is built from their responses */
-};
-
 struct source_mount {
     struct mirror *mirror;
     struct settle *settle;
@@ -53,9 +45,9 @@ struct source_mount {
 };
 
 struct source {
-    const struct source_kind *kind;
+    const struct source_ops *ops;
     struct source_options options;
-    struct source_capabilities can;  /* the kind's, narrowed by the options */
+    struct cluster_kind kind;        /* that of `ops`, narrowed by the options */
     char *name;                      /* as the mount table shows it: a URL, or an absolute path without links */
     GHashTable *client_settings;     /* of --command-config, if the name needed them; else NULL */
     char *origin;                    /* "KEY in FILE", if the name is from there; else NULL */
@@ -66,15 +58,13 @@ struct source {
     struct poller *poller;           /* set by source_open() for kafka:// */
     struct journal *errors;          /* of the mount */
     atomic_bool incomplete;          /* after source_open(): a part of its files could not be read */
-    void *state;                     /* the kind's own */
+    void *state;                     /* belongs to `ops` */
 };
 
-/* Finds the kind and checks the options. Call source_clear() even after a failure. */
+/* Recognizes the source and checks the options. Call source_clear() even after a failure. */
 int source_find(const struct source_options *o, struct source *ret, char **ret_why);
 /* The members of the source_mount must still exist. */
 void source_clear(struct source *s);
-/* This is also true if the directory is only read, and so hosts no brokers. */
-bool source_is_cluster_dir(const struct source *s);
 
 /* A client for its brokers. `*ret` stays NULL if they do not run elsewhere. */
 int source_client_new(const struct source *s, struct client **ret, char **ret_why);

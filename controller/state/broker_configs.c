@@ -80,7 +80,7 @@ static void read_entity(struct state_file *f, const struct kind *kind)
 void read_config(struct state_file *f)
 {
     const struct kind *kind = f->n > 0 ? find_kind(f->names[0]) : NULL;
-    if (!f->query->facts.remote_brokers || (kind && kind->type == 0))
+    if (!f->query->kind.remote_brokers || (kind && kind->type == 0))
         read_tree_configs(f);
     else if (f->n == 0 || (kind && f->n == 1))
         list_entities(f);

@@ -47,7 +47,7 @@ static void offer(struct state_file *f, const char *name, const char *host, cons
 static void begin(struct state_file *f)
 {
     if (f->n == 0)
-        state_directory(&f->content, NULL, f->query->facts.remote_brokers ? STATE_FILE : STATE_LINK);
+        state_directory(&f->content, NULL, f->query->kind.remote_brokers ? STATE_FILE : STATE_LINK);
 }
 
 /* ---- log dirs ---- */
@@ -89,7 +89,7 @@ void read_log_dirs(struct state_file *f)
     if (f->n > 1 || (f->n == 1 && !path_number(f->names[0], &number)))
         return;
     begin(f);
-    if (f->query->facts.remote_brokers)
+    if (f->query->kind.remote_brokers)
         offer_live_dirs(f);
     else
         inspect_hosted(f, offer_hosted_dirs);
@@ -152,7 +152,7 @@ void read_logs(struct state_file *f)
     if (f->n > 0 && !topic)
         return;
     begin(f);
-    if (f->query->facts.remote_brokers)
+    if (f->query->kind.remote_brokers)
         offer_live_logs(f, topic, partition);
     else
         inspect_hosted(f, offer_hosted_logs);

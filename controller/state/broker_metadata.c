@@ -90,7 +90,7 @@ void read_metadata(struct state_file *f)
 {
     if (f->n > 2 || (f->n == 2 && !path_number(f->names[1], &f->partition)))
         return;
-    if (f->query->facts.remote_brokers)
+    if (f->query->kind.remote_brokers)
         read_live(f);
     else
         inspect_hosted(f, read_hosted);

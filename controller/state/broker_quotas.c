@@ -112,7 +112,7 @@ static void read_hosted(void *file, const struct hosted_view *b)
 
 void read_tree_configs(struct state_file *f)
 {
-    if (!f->query->facts.remote_brokers) {
+    if (!f->query->kind.remote_brokers) {
         inspect_hosted(f, read_hosted);
         return;
     }

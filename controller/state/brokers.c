@@ -8,7 +8,7 @@
 
 void find_broker(struct state_file *f)
 {
-    if (!f->query->facts.remote_brokers)
+    if (!f->query->kind.remote_brokers)
         inspect_hosted(f, NULL);
     else if (!lookup_is_registered(f->query->tree, f->broker) && !broker_is_fenced(f->query, f->broker))
         query_fail(f->query, ENOENT, "no such broker");
@@ -21,13 +21,13 @@ static void add_hosted(void *file, const struct hosted_view *b)
 
 void list_brokers(struct state_file *f)
 {
-    state_directory(&f->content,
-            f->query->facts.remote_brokers ? mirror_children(f->query->tree, "/brokers/ids") : NULL, STATE_DIRECTORY);
+    state_directory(&f->content, f->query->kind.remote_brokers ? mirror_children(f->query->tree, "/brokers/ids") : NULL,
+            STATE_DIRECTORY);
     g_autoptr(Bytes) ids = lookup_data(f->query->tree, "/brokers/ids");
-    g_autoptr(GArray) fenced = f->query->facts.remote_brokers && f->query->facts.kraft ? brokers_down(f->query) : NULL;
+    g_autoptr(GArray) fenced = f->query->kind.remote_brokers && f->query->kraft ? brokers_down(f->query) : NULL;
     for (guint i = 0; fenced && i < fenced->len; i++)
         g_ptr_array_add(f->content.names, g_strdup_printf("%d", g_array_index(fenced, int32_t, i)));
-    if (!f->query->facts.remote_brokers)
+    if (!f->query->kind.remote_brokers)
         inspect_hosted(f, add_hosted);
     else if (bytes_error(ids) != 0)
         query_fail(f->query, bytes_error(ids), "depends on /brokers/ids, which cannot be read");
@@ -42,7 +42,7 @@ static void print_state(void *file, const struct hosted_view *b)
 
 void read_broker_state(struct state_file *f)
 {
-    if (!f->query->facts.remote_brokers) {
+    if (!f->query->kind.remote_brokers) {
         inspect_hosted(f, print_state);
         return;
     }
@@ -138,7 +138,7 @@ void read_bootstrap(struct state_file *f)
     g_autoptr(GArray) brokers = lookup_brokers(f->query->tree);
     for (guint k = 0; k < brokers->len; k++) {
         f->broker = g_array_index(brokers, int32_t, k);
-        if (f->query->facts.remote_brokers)
+        if (f->query->kind.remote_brokers)
             append_live(f, f->broker);
         else
             inspect_hosted(f, append_hosted);
@@ -147,7 +147,7 @@ void read_bootstrap(struct state_file *f)
     }
     if (f->text->len == 0) { /* an empty address would send a client to its default, localhost:9092 */
         query_fail(f->query, ETIMEDOUT, "no broker is running%s",
-                f->query->facts.remote_brokers ? "" : " with an open listener");
+                f->query->kind.remote_brokers ? "" : " with an open listener");
         return;
     }
     f->text->str[f->text->len - 1] = '\n';

@@ -32,15 +32,15 @@ static unsigned count_lines(const GString *text)
     return n;
 }
 
-static const char *kind_of_cluster(const struct cluster_facts *facts)
+static const char *kind_of_cluster(const struct snapshot *s)
 {
-    if (facts->hosted_brokers)
+    if (s->kind.hosted_brokers)
         return "hosted, ";
-    if (!facts->remote_brokers)
+    if (!s->kind.remote_brokers)
         return "saved, ";
-    if (facts->kraft)
+    if (s->kraft)
         return "KRaft, ";
-    return facts->in_zookeeper ? "ZooKeeper, " : "";
+    return s->kind.in_zookeeper ? "ZooKeeper, " : "";
 }
 
 /* Of a long path, the end is what tells clusters apart. */
@@ -55,7 +55,7 @@ static void append_title(const struct screen *screen)
         partitions += t->partitions.n;
     const char *size = "size unknown";
     if (s->has_topics)
-        size = arena_format(s->memory, "%s%s, %s, %s", kind_of_cluster(&s->facts),
+        size = arena_format(s->memory, "%s%s, %s, %s", kind_of_cluster(s),
                 arena_counted(s->memory, s->brokers.n, "broker"), arena_counted(s->memory, s->topics.topics.n, "topic"),
                 arena_counted(s->memory, partitions, "partition"));
     append_wrapped(screen->out, "", arena_format(s->memory, "%s: %s", label, size), 2, 2);
@@ -324,7 +324,7 @@ static void append_screen(struct screen *screen)
 {
     enum { FOOTER_LINES = 2 };
     const struct snapshot *s = &screen->health.snapshot;
-    bool has_brokers = s->facts.hosted_brokers || s->facts.remote_brokers;
+    bool has_brokers = s->kind.hosted_brokers || s->kind.remote_brokers;
     int left;
     for (screen->reason_lines = SCREEN_LINES;; screen->reason_lines--) {
         screen->has_left_out = false;

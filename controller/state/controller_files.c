@@ -11,8 +11,8 @@ bool show_view(struct state_file *f, struct view_request request, GString *out)
     request.topic = f->topic;
     request.partition = f->partition;
     request.broker = f->broker;
-    request.live = f->query->facts.remote_brokers;
-    request.hides_isr = f->query->facts.service.hides_isr;
+    request.kind = f->query->kind;
+    request.hides_isr = f->query->readers->service.hides_isr;
     int err = controller->show(controller->ctx, &request, out);
     if (err != 0)
         query_fail(f->query, err, "it depends on a node that cannot be read");
@@ -65,7 +65,7 @@ static const char *polled_source_of(enum controller_view view)
 void read_view(struct state_file *f)
 {
     enum controller_view view = (enum controller_view)f->variant;
-    const char *source = f->query->facts.polled ? polled_source_of(view) : NULL;
+    const char *source = f->query->kind.polled ? polled_source_of(view) : NULL;
     g_autoptr(Bytes) data = source ? lookup_data(f->query->tree, source) : NULL;
     if (show_view(f, (struct view_request){.view = view}, f->text) && bytes_error(data) != 0)
         query_fail(f->query, bytes_error(data), "depends on %s, which cannot be read", source);
@@ -92,14 +92,14 @@ void find_topic(struct state_file *f)
 {
     struct query *q = f->query;
     find(f, VIEW_PARTITIONS);
-    if (q->facts.polled && !lookup_topic_exists(q->tree, f->topic) && !lookup_topic_is_marked(q->tree, f->topic))
+    if (q->kind.polled && !lookup_topic_exists(q->tree, f->topic) && !lookup_topic_is_marked(q->tree, f->topic))
         query_fail(q, ENOENT, "no such topic");
 }
 
 void list_topics(struct state_file *f)
 {
     list(f, VIEW_TOPICS, STATE_DIRECTORY);
-    if (f->query->facts.remote_brokers) /* A hosted cluster can answer for a topic without partitions. */
+    if (f->query->kind.remote_brokers) /* A hosted cluster can answer for a topic without partitions. */
         unlist_bare_topics(f);
 }
 

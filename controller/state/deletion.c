@@ -105,7 +105,7 @@ static void add_what_brokers_know(struct state_file *f, const TopicAssignment *a
 
 void read_deletion(struct state_file *f)
 {
-    if (!show_view(f, (struct view_request){.view = VIEW_DELETION}, f->text) || !f->query->facts.remote_brokers ||
+    if (!show_view(f, (struct view_request){.view = VIEW_DELETION}, f->text) || !f->query->kind.remote_brokers ||
             strcmp(f->text->str, "none\n") == 0)
         return;
     g_autoptr(TopicAssignment) assignment = topic_assignment_read(f->query->tree, f->topic, NULL);

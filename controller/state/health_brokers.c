@@ -43,7 +43,7 @@ static void set_state(struct health_reading *r, struct broker_health *b, bool li
             r->from_brokers ? metadata_find_broker(q->metadata, b->id) != NULL : lookup_is_registered(q->tree, b->id);
     b->is_down = !is_up && list_is_known;
     if (b->is_down) {
-        b->state = q->facts.kraft ? "fenced" : "down";
+        b->state = q->kraft ? "fenced" : "down";
     } else if (is_up && info && info->no_logs.err == ETIME) {
         b->state = UNKNOWN_WORD;
         snapshot_add_gap(r->snapshot, ABOUT_BROKERS, query_format(q, "%d", b->id), info->no_logs.why);
@@ -153,7 +153,7 @@ static void find_controller(struct health_reading *r, bool list_is_known)
     bool is_elected = r->from_brokers ? q->metadata->ControllerId >= 0 : mirror_exists(q->tree, "/controller");
     if (s->brokers.n == 0 && list_is_known)
         s->no_controller = "the cluster has no brokers";
-    else if (!q->facts.kraft && !is_elected)
+    else if (!q->kraft && !is_elected)
         s->no_controller = "no broker has been elected";
 }
 
@@ -167,9 +167,9 @@ void read_brokers_for_health(struct health_reading *r)
     WIRE_FOREACH (info, r->snapshot->topics.brokers)
         set_state(r, add_broker(r->snapshot, info->id), err == 0);
     const struct brokers_port *brokers = q->readers->config.brokers;
-    if (q->facts.hosted_brokers)
+    if (q->kind.hosted_brokers)
         brokers->inspect(brokers->ctx, -1, note_hosted, r);
-    if (q->facts.remote_brokers)
+    if (q->kind.remote_brokers)
         read_caps(r);
     if (q->reader)
         find_controller(r, err == 0);

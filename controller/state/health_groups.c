@@ -13,9 +13,9 @@
 /* A service keeps its transactions elsewhere, or hides its internal topics. Hosted brokers lack them too. */
 static bool may_hide_internal_topics(struct query *q)
 {
-    if (!q->facts.polled || !q->metadata)
+    if (!q->kind.polled || !q->metadata)
         return false;
-    if (q->facts.service.group_hash == GROUP_HASH_REDPANDA)
+    if (q->readers->service.group_hash == GROUP_HASH_REDPANDA)
         return true;
     return !lookup_topic_exists(q->tree, OFFSETS_TOPIC) &&
            !api_versions_show_hosted(query_ask_any(q, api_versions_request(), -1));
@@ -25,7 +25,7 @@ static bool may_have_transactions(struct query *q, const struct inventory *known
 {
     struct inventory named = {0};
     const char *name = TRANSACTIONS_TOPIC;
-    if (!q->facts.polled)
+    if (!q->kind.polled)
         return lookup_topic_exists(q->tree, name);
     if (!known && !live_topics(q, &named, &(topic_names){.items = &name, .n = 1}))
         return true;
@@ -71,7 +71,7 @@ void snapshot_add_groups(struct query *q, struct snapshot *s, group_list groups,
 static const struct broker_health *find_silent_offsets_replica(const struct snapshot *s)
 {
     const struct topic_info *t = inventory_topic(&s->topics, OFFSETS_TOPIC);
-    if (!t || !s->facts.remote_brokers)
+    if (!t || !s->kind.remote_brokers)
         return NULL;
     WIRE_FOREACH (p, t->partitions) {
         WIRE_FOREACH (replica, p->replicas) {
@@ -120,7 +120,7 @@ static void read_groups(struct health_reading *r)
     query_fail_with(q, of_list);
     take_gap(r, ABOUT_GROUPS, NULL);
     add_groups(q, s, groups, of_groups, r->from_brokers && s->topics.whole ? &s->topics : NULL);
-    if (groups.n == 0 || !q->facts.remote_brokers)
+    if (groups.n == 0 || !q->kind.remote_brokers)
         return;
     const char *hidden = r->from_brokers ? r->hidden_topics : find_hidden_by_brokers(r);
     s->may_have_transactions |= r->hidden_topics != NULL;
@@ -134,7 +134,7 @@ static bool has_old_transaction(struct health_reading *r)
     struct query *q = r->query;
     struct inventory *v = &r->snapshot->topics;
     bool found = false;
-    if (!q->facts.remote_brokers)
+    if (!q->kind.remote_brokers)
         return false;
     FOREACH_PARTITION (t, p, v)
         p->time_ms = MAX(r->snapshot->now_ms - r->snapshot->max_lag_ms, 1);

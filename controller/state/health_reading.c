@@ -42,9 +42,9 @@ static void add_deletion(struct health_reading *r, const char *topic)
 static void read_deletions(struct health_reading *r)
 {
     struct query *q = r->query;
-    if (q->facts.polled) { /* KRaft has no deletions that wait, and otherwise they wait only for such replicas. */
+    if (q->kind.polled) { /* KRaft has no deletions that wait, and otherwise they wait only for such replicas. */
         WIRE_FOREACH (b, r->snapshot->brokers)
-            if (!q->facts.kraft && !r->file->topic && (b->is_down || b->offline_dir))
+            if (!q->kraft && !r->file->topic && (b->is_down || b->offline_dir))
                 query_fail(q, EOPNOTSUPP, "kafka:// does not show the deletions that wait for a broker");
         take_gap(r, ABOUT_DELETIONS, NULL);
         return;
@@ -55,7 +55,7 @@ static void read_deletions(struct health_reading *r)
     g_autoptr(GPtrArray) topics = mirror_children(q->tree, DELETE_TOPICS);
     /* With -o norepair, a deletion goes on after its marker was removed. */
     WIRE_FOREACH (t, r->snapshot->topics.topics)
-        if (topics && q->facts.hosted_brokers && t->is_deleting && !lookup_topic_is_marked(q->tree, t->name))
+        if (topics && q->kind.hosted_brokers && t->is_deleting && !lookup_topic_is_marked(q->tree, t->name))
             g_ptr_array_add(topics, g_strdup(t->name));
     if (topics)
         g_ptr_array_sort(topics, text_compare);
@@ -71,7 +71,9 @@ struct snapshot new_snapshot(struct state_file *f)
 {
     query_keep_warnings(f->query);
     return (struct snapshot){.memory = f->query->memory,
-            .facts = f->query->facts,
+            .kind = f->query->kind,
+            .kraft = f->query->kraft,
+            .hides_isr = f->query->readers->service.hides_isr,
             .now_ms = wall_time_ms(),
             .max_lag_ms = f->state->config.health.max_lag_ms};
 }
@@ -166,9 +168,9 @@ static void read_cluster(struct health_reading *r)
     read_deletions(r);
     read_throttles_for_health(r);
     read_groups_for_health(r);
-    if (q->facts.hosted_brokers)
+    if (q->kind.hosted_brokers)
         read_hosted_for_health(r);
-    if (q->facts.remote_brokers && !r->file->topic)
+    if (q->kind.remote_brokers && !r->file->topic)
         s->certificates = find_expiring_certificates(q, &r->logs, s->now_ms);
     confirm_idle_throttles(r, own_throttles);
     discount_own_throttles(s, own_throttles, mover_add_throttled_topics(mover, own_throttles));
@@ -181,7 +183,7 @@ struct snapshot read_snapshot(struct state_file *f)
     struct health_reading r = {.file = f, .query = q, .snapshot = &s};
     if (f->question->in_outage) {
         snapshot_set_unreachable(&s, status_of_source(q));
-    } else if (!q->reader && q->readers->config.source.is_cluster_dir) {
+    } else if (!q->reader && q->kind.is_cluster_dir) {
         snapshot_set_unreachable(&s, "the cluster directory is not mounted, or only with -o ro, so it runs no brokers");
         s.is_unmounted = true;
     } else {

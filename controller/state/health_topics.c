@@ -173,7 +173,7 @@ static void read_from_brokers(struct health_reading *r)
     v->all_disks = true;
     g_autoptr(GPtrArray) logs = live_logs_send(q, v), configs = live_topic_configs_send(q, v);
     Request *moves = live_moves_send(q, v);
-    Request *quorum = q->facts.kraft && v->whole ? quorum_send(q, v->metadata_broker) : NULL;
+    Request *quorum = q->kraft && v->whole ? quorum_send(q, v->metadata_broker) : NULL;
     send_rate_requests(r);
     live_second_opinion(q, v);
     live_logs_read(q, v, logs);
@@ -214,7 +214,7 @@ static bool awaits_first_leader(const struct query *q, const struct inventory *v
     FOREACH_PARTITION (t, p, v)
         WIRE_FOREACH (replica, p->replicas)
             if (p->is_new && !t->is_deleting && lookup_is_registered(q->tree, replica->broker))
-                return q->facts.in_zookeeper && mirror_exists(q->tree, "/controller");
+                return q->kind.in_zookeeper && mirror_exists(q->tree, "/controller");
     return false;
 }
 
@@ -256,7 +256,7 @@ static void read_configs_and_old_moves(struct health_reading *r)
     struct query *q = r->query;
     struct inventory *v = &r->snapshot->topics;
     bool has_unrecorded_move = false;
-    if (q->facts.hosted_brokers)
+    if (q->kind.hosted_brokers)
         hosted_min_isr(q, v, -1);
     else
         tree_min_isr(q, v);
@@ -288,7 +288,7 @@ static void read_from_tree(struct health_reading *r, const GArray *unbegun)
     read_states(r);
     if (v->whole)
         note_invalid_topics(r);
-    if (v->whole && q->facts.remote_brokers)
+    if (v->whole && q->kind.remote_brokers)
         begin_certificate_checks(q);
     v->all_disks = true;
     add_brokers(q, v);
@@ -296,7 +296,7 @@ static void read_from_tree(struct health_reading *r, const GArray *unbegun)
     add_unbegun_moves(q, v, unbegun);
     if (q->reader)
         read_disks(r);
-    if (v->whole && q->facts.remote_brokers && q->facts.kraft && query_ask_any(q, metadata_request(), -1))
+    if (v->whole && q->kind.remote_brokers && q->kraft && query_ask_any(q, metadata_request(), -1))
         read_quorum(r, quorum_send(q, q->responder), &r->logs);
     take_gap(r, ABOUT_QUORUM | ABOUT_CONTROLLER, NULL);
 }

@@ -9,7 +9,7 @@ bool read_logs_of_all(struct state_file *f, struct inventory *v)
     if (!f->query->reader->topics(f->query, v, NULL))
         return false;
     f->query->reader->logs(f->query, v);
-    if (f->query->facts.remote_brokers)
+    if (f->query->kind.remote_brokers)
         live_check_complete(f->query, v);
     if (v->topics.n > 0) /* an empty table would say that there is nothing */
         query_tolerate(f->query, "rows");
@@ -131,7 +131,7 @@ void read_moves_table(struct state_file *f)
     struct inventory v;
     if (!f->query->reader->topics(f->query, &v, NULL))
         return;
-    if (f->query->facts.polled)
+    if (f->query->kind.polled)
         live_moves(f->query, &v);
     else
         read_moves_from_tree(f->query, &v);

@@ -49,7 +49,7 @@ void read_check(struct state_file *f)
     if (!s->report || s->report_began_us <= asked_us) {
         s->report_began_us = g_get_monotonic_time();
         g_autoptr(Survey) survey = NULL;
-        if (f->query->facts.hosted_brokers)
+        if (f->query->kind.hosted_brokers)
             survey = hosted_survey(f->query->tree, f->query->readers->config.brokers, &f->state->stuck_scan);
         struct check_report *report = check_with_survey(f, survey);
         g_free(s->report);

@@ -46,7 +46,7 @@ static void read_from_tree(struct state_file *f)
     const char *unknown = NULL;
     if (!read_controller_partitions(f, &v, /* needs_moves= */ f->variant == LIST_REASSIGNING))
         return;
-    if (depends_on_min_isr(f) && f->query->facts.hosted_brokers)
+    if (depends_on_min_isr(f) && f->query->kind.hosted_brokers)
         hosted_min_isr(f->query, &v, -1);
     else if (depends_on_min_isr(f))
         unknown = tree_min_isr(f->query, &v);
@@ -155,8 +155,8 @@ bool partitions_need_brokers(struct state_file *f)
 {
     struct query *q = f->query;
     bool is_stale_log =
-            q->facts.remote_brokers && !q->facts.running && !query_health(q).up; /* an idle one can look so too */
-    if (q->facts.polled || (is_stale_log && query_ask_any(q, metadata_request(), -1)))
+            q->kind.remote_brokers && !q->kind.live && !query_health(q).up; /* an idle one can look so too */
+    if (q->kind.polled || (is_stale_log && query_ask_any(q, metadata_request(), -1)))
         return true;
     query_take_failure(q);
     return false;

@@ -40,7 +40,7 @@ static int read_facts(struct state_file *f, struct plan_needs needs, struct draf
 /* An empty plan says that all is well. */
 static void require_current(struct state_file *f, const struct draft *d)
 {
-    if (!f->query->facts.polled)
+    if (!f->query->kind.polled)
         query_require_current(f->query, /* reassuring= */ d->entries->len == 0);
 }
 
@@ -49,7 +49,7 @@ static void require_current(struct state_file *f, const struct draft *d)
 static bool look_again(struct query *q, const char *part)
 {
     g_autofree char *why = NULL;
-    if (!q->facts.polled)
+    if (!q->kind.polled)
         return false;
     int err = query_reread(q, part, &why);
     if (err != 0)
@@ -82,7 +82,7 @@ static void read_drain_plan(struct state_file *f, const struct broker_ids *broke
         err = drain_plan(&d, brokers);
     if (err != 0)
         query_fail(f->query, err, "cannot drain broker%s %s: %s", brokers->n > 1 ? "s" : "", f->names[0], d.why);
-    else if (!f->query->facts.polled && !query_health(f->query).up)
+    else if (!f->query->kind.polled && !query_health(f->query).up)
         query_log(f->query, 0, "this may be out of date: see .state/source");
     deliver(f, &d, /* election= */ false);
 }
@@ -123,7 +123,7 @@ static int32_t find_unknown(struct query *q, const struct broker_ids *brokers)
 static void explain_unknown_broker(struct state_file *f, int32_t broker)
 {
     struct query *q = f->query;
-    enum topic_access access = q->facts.polled ? check_none_hidden(q) : TOPICS_ALL_SHOWN;
+    enum topic_access access = q->kind.polled ? check_none_hidden(q) : TOPICS_ALL_SHOWN;
     explain_absence(f, query_format(q, "it names a broker that is %s and has no replica%s: see ls .state/plans/drain",
                                lookup_absence(q->tree, broker), topic_access_words(access)));
 }
@@ -230,9 +230,9 @@ static void read_replication_factor_plan(struct state_file *f, const char *topic
         err = replication_factor_plan(&d, topic, (uint32_t)factor);
     if (err != 0)
         query_fail(f->query, err, "cannot give %s the replication factor %d: %s", topic, factor, d.why);
-    if (!f->query->facts.polled) /* an old ISR could name replicas that lack messages */
+    if (!f->query->kind.polled) /* an old ISR could name replicas that lack messages */
         query_require_current(f->query, /* reassuring= */ true);
-    if (f->query->failure.err == 0 && f->query->facts.remote_brokers)
+    if (f->query->failure.err == 0 && f->query->kind.remote_brokers)
         require_keepers(f, &d);
     deliver(f, &d, /* election= */ false);
 }

@@ -10,7 +10,7 @@
  * not started here, so the partition must also have lost its leader. Live brokers do not list such a partition. */
 static bool is_being_deleted(const struct query *q, const struct topic_info *t, const struct partition_info *p)
 {
-    return !q->facts.remote_brokers && p->leader < 0 && lookup_deletion_has_started(q->tree, t->name);
+    return !q->kind.remote_brokers && p->leader < 0 && lookup_deletion_has_started(q->tree, t->name);
 }
 
 /* The first partition that would suffer, and how many more would. NULL: none. */
@@ -44,7 +44,7 @@ static bool read_cluster(struct state_file *f, struct inventory *v)
     const struct cluster_reader *reader = f->query->reader;
     if (!check_tells_isr(f->query) || !reader->topics(f->query, v, NULL))
         return false;
-    if (f->query->facts.remote_brokers)
+    if (f->query->kind.remote_brokers)
         live_second_opinion(f->query, v);
     reader->logs(f->query, v);
     WIRE_FOREACH (b, v->brokers)
@@ -52,7 +52,7 @@ static bool read_cluster(struct state_file *f, struct inventory *v)
             query_fail(f->query, b->no_logs.err, "topics may be hidden: %s", b->no_logs.why);
     if (f->query->failure.err != 0)
         return false;
-    if (f->query->facts.remote_brokers)
+    if (f->query->kind.remote_brokers)
         live_check_complete(f->query, v);
     WIRE_FOREACH (t, v->topics)
         check_described(f->query, t);
@@ -89,9 +89,9 @@ void read_safe_to_stop(struct state_file *f)
     if (s->names_partitions)
         f->query->reader->min_isr(f->query, &s->inventory, f->broker);
     const char *harm = s->names_partitions ? find_harm(f, &s->inventory) : NULL;
-    if (!harm && f->query->failure.err == 0 && f->query->facts.remote_brokers && f->query->facts.kraft)
+    if (!harm && f->query->failure.err == 0 && f->query->kind.remote_brokers && f->query->kraft)
         quorum_check_without(f->query, &s->quorum, &s->inventory, f->broker);
-    if (f->query->facts.in_zookeeper) /* without ZooKeeper, no leader could be moved */
+    if (f->query->kind.in_zookeeper) /* without ZooKeeper, no leader could be moved */
         query_require_current(f->query, /* reassuring= */ true);
     struct failure failure = query_take_failure(f->query);
     const char *why = harm ? harm : failure.why;

@@ -84,10 +84,10 @@ static void read_in_series(struct state_file *f, const struct state_row *row)
 
 void read_or_share(struct state_file *f, const struct state_row *row)
 {
-    bool is_live = f->query->facts.remote_brokers;
-    if (is_live && row->reads_all && f->question->query == STATE_READ)
+    bool is_remote = f->query->kind.remote_brokers;
+    if (is_remote && row->reads_all && f->question->query == STATE_READ)
         read_all(f, row);
-    else if (is_live && row->sweep && item_of(f, row))
+    else if (is_remote && row->sweep && item_of(f, row))
         read_in_series(f, row);
     else
         row->read(f);

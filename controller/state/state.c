@@ -64,9 +64,9 @@ static void bind(struct state_file *f, const char *pattern, const struct place *
 static bool is_offered(const struct state_file *f, const struct state_row *row)
 {
     const struct state *s = f->state;
-    const struct cluster_facts *facts = &f->query->facts;
-    unsigned has = (facts->remote_brokers ? NEEDS_BROKERS | NEEDS_LIVE : 0) |
-                   (facts->hosted_brokers ? NEEDS_BROKERS | NEEDS_HOSTED : 0) | (facts->kraft ? NEEDS_KRAFT : 0) |
+    const struct query *q = f->query;
+    unsigned has = (q->kind.remote_brokers ? NEEDS_BROKERS | NEEDS_REMOTE : 0) |
+                   (q->kind.hosted_brokers ? NEEDS_BROKERS | NEEDS_HOSTED : 0) | (q->kraft ? NEEDS_KRAFT : 0) |
                    (s->config.admin->undo ? NEEDS_UNDO : 0) | (s->config.admin->held ? NEEDS_CONFIRM : 0) |
                    (atomic_load(&s->ready) ? NEEDS_READY : 0);
     unsigned open = row->needs & ~has;
@@ -123,8 +123,8 @@ static enum state_kind kind_of(const struct state_file *f, const struct state_ro
 {
     if (!row || row->list || row->below)
         return STATE_DIRECTORY;
-    return row->write || row->planned || (row->has_operation && f->state->config.writable) ? STATE_WRITABLE_FILE
-                                                                                           : STATE_FILE;
+    return row->write || row->planned || (row->has_operation && f->query->kind.writable) ? STATE_WRITABLE_FILE
+                                                                                         : STATE_FILE;
 }
 
 /* ---- listings ---- */
@@ -152,7 +152,7 @@ static void list_directory(struct state_file *f, const struct place *at, GArray 
         if (!rest || !*rest || !is_offered(f, row) || is_hidden)
             continue;
         size_t len = strcspn(rest, "/");
-        if (row->listed_with && !rest[len] && f->query->facts.polled)
+        if (row->listed_with && !rest[len] && f->query->kind.polled)
             listed_begin(f);
         if (!is_placeholder(rest, len) && !component_matches(rest, len, last)) { /* such rows are adjacent */
             last = arena_text(f->query->memory, rest, len);
@@ -232,13 +232,13 @@ static bool answer_from_table(const struct state_file *f, const struct place *at
         state_answer_error(question, question->query == STATE_WRITE ? EACCES : ENOENT);
         return true;
     }
-    if (question->for_size && row && (row->is_unlisted || (row->is_unsized && f->query->facts.remote_brokers))) {
+    if (question->for_size && row && (row->is_unlisted || (row->is_unsized && f->query->kind.remote_brokers))) {
         state_answer_error(question, ENODATA);
         return true;
     }
     /* On a live cluster the tree has the last word on topics, which spares each path below one a change of threads. */
     bool is_known_topic =
-            at->n == 2 && f->topic && f->query->facts.remote_brokers && lookup_topic_exists(f->query->tree, f->topic);
+            at->n == 2 && f->topic && f->query->kind.remote_brokers && lookup_topic_exists(f->query->tree, f->topic);
     bool needs_function = row && (f->n > 0 || (row->list && !is_known_topic));
     return !needs_function && !state_wants_content(question, kind_of(f, row));
 }
@@ -295,7 +295,7 @@ void state_note_read(struct state *s, const char *path)
     const struct state_question question = {.query = STATE_READ, .path = path};
     struct query query;
     struct state_file file;
-    if (!admin_facts(s->config.admin).remote_brokers)
+    if (!admin_kind(s->config.admin).remote_brokers)
         return;
     query_init(&query, s->config.admin->readers, path);
     state_file_init(&file, s, &question, &query);

@@ -15,7 +15,6 @@ struct state_config {
     const struct admin *admin; /* borrowed: its readers, and what it keeps of changes */
     struct controller_port controller;
     struct health_options health;
-    bool writable;
 };
 
 struct state *state_new(const struct state_config *config);

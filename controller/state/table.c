@@ -84,7 +84,7 @@ const struct state_row state_rows[] = {
     {"tables/offsets", "GROUP TOPIC PARTITION COMMITTED END LAG", .read = read_offsets_table, .reads_all = true,
         .needs = NEEDS_BROKERS, .scope = SCOPE_TOPICS},
     {"tables/quorum", "KRaft: NODE ROLE END_OFFSET LAG LAST_FETCH", .read = read_quorum_table,
-        .needs = NEEDS_LIVE | NEEDS_KRAFT, .scope = SCOPE_TOPICS},
+        .needs = NEEDS_REMOTE | NEEDS_KRAFT, .scope = SCOPE_TOPICS},
     {"tables/acls", "FILE PERMISSION OPERATION HOST PRINCIPAL", .read = read_acls_table, .scope = SCOPE_ACLS},
 
     {"views/topics", "for people: tables/topics with a header and units; each table has a view", VIEW_OF_BROKERS},
@@ -95,7 +95,7 @@ const struct state_row state_rows[] = {
     {"views/moves", VIEW_OF_BROKERS},
     {"views/groups", VIEW_OF_BROKERS},
     {"views/offsets", VIEW_OF_BROKERS},
-    {"views/quorum", .read = read_table_view, .needs = NEEDS_LIVE | NEEDS_KRAFT, .scope = SCOPE_TOPICS},
+    {"views/quorum", .read = read_table_view, .needs = NEEDS_REMOTE | NEEDS_KRAFT, .scope = SCOPE_TOPICS},
     {"views/acls", .read = read_table_view, .scope = SCOPE_ACLS},
 
     {"controller/broker", "the controller's id", .read = read_view, .variant = VIEW_BROKER, .tells_health = true,

@@ -8,7 +8,7 @@
 enum {
     NEEDS_BROKERS = 1 << 0, /* hosted or live */
     NEEDS_HOSTED = 1 << 1,
-    NEEDS_LIVE = 1 << 2,
+    NEEDS_REMOTE = 1 << 2,
     NEEDS_KRAFT = 1 << 3,
     NEEDS_UNDO = 1 << 4,
     NEEDS_READY = 1 << 5,   /* the start is done */

@@ -203,7 +203,7 @@ static const char *note_of(const struct query *q, const struct topic_info *t, co
 {
     if (p->leader < 0)
         return "no leader";
-    if (!q->facts.service.hides_isr && (partition_faults(t, p) & FAULT_UNDER_REPLICATED))
+    if (!q->readers->service.hides_isr && (partition_faults(t, p) & FAULT_UNDER_REPLICATED))
         return "under-replicated";
     return partition_is_on_the_move(p) ? "moving" : "";
 }
@@ -267,7 +267,7 @@ void read_topic_status(struct state_file *f)
     if (!begin_file_for_people(f))
         return;
     bool is_marked = lookup_topic_is_marked(q->tree, f->topic);
-    bool from_tree = !q->facts.remote_brokers || (is_marked && !q->facts.polled);
+    bool from_tree = !q->kind.remote_brokers || (is_marked && !q->kind.polled);
     const struct topic_info *t = read_with_moves(f, &v, from_tree);
     if (t) {
         append_title(f, t);
@@ -284,7 +284,7 @@ void read_topic_status(struct state_file *f)
             append_item(f, "DELETION", query_format(q, "%.*s", (int)strcspn(state, "\n"), state));
         append_if_unknown(f, state ? "" : "DELETION");
     }
-    bool shows_deletion = t && q->facts.hosted_brokers && lookup_deletion_has_started(q->tree, f->topic);
+    bool shows_deletion = t && q->kind.hosted_brokers && lookup_deletion_has_started(q->tree, f->topic);
     if (t && !q->reader) {
         append_item(f, "UNKNOWN", "sizes, offsets and groups: this is a saved tree, and no running cluster");
     } else if (t && !shows_deletion) {
@@ -292,7 +292,7 @@ void read_topic_status(struct state_file *f)
         append_messages(f, &v, t);
     }
     append_overrides(f);
-    if (q->facts.hosted_brokers && !shows_deletion)
+    if (q->kind.hosted_brokers && !shows_deletion)
         append_if_not_applied(f);
     if (t && q->reader)
         append_groups(f);

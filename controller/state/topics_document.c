@@ -65,7 +65,7 @@ void read_topics_document(struct state_file *f)
     }
     g_autoptr(GPtrArray) topics = mirror_children(q->tree, "/brokers/topics") ?: g_ptr_array_new();
     g_ptr_array_sort(topics, text_compare);
-    if (q->facts.polled)
+    if (q->kind.polled)
         refresh_configs(q, topics);
     g_string_append(f->text, TOPICS_BEGINNING);
     append_topics(f, topics);

@@ -23,7 +23,7 @@ static const char *describe_moves(struct state_file *f)
 {
     struct query *q = f->query;
     struct mover *mover = f->state->config.admin->mover;
-    g_autoptr(GArray) unbegun = mover_unbegun(mover), moves = throttle_running_moves(q->tree, q->facts.polled);
+    g_autoptr(GArray) unbegun = mover_unbegun(mover), moves = throttle_running_moves(q->tree, q->kind.polled);
     if (!q->reader || (unbegun->len == 0 && !has_own_move(mover, moves)))
         return NULL;
     for (guint i = 0; i < unbegun->len; i++) {
@@ -53,9 +53,9 @@ static const char *describe_other_work(struct query *q)
         return query_format(q, "the deletion of %s", counted(q, deleted->len, "topic"));
     if (mirror_exists(q->tree, PREFERRED_ELECTION))
         return "the election of leaders";
-    if (q->facts.polled)
+    if (q->kind.polled)
         return "the brokers to describe the cluster";
-    return q->facts.hosted_brokers ? "the controller, the brokers or their disks" : "the controller";
+    return q->kind.hosted_brokers ? "the controller, the brokers or their disks" : "the controller";
 }
 
 void read_awaited_work(struct state_file *f)

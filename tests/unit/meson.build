@@ -157,6 +157,8 @@ test('options', executable('test_options', 'program/test_options.c', '../../cont
     dependencies: [check_dep, net_dep, cmocka]), suite: 'program')
 test('cluster', executable('test_cluster', 'program/test_cluster.c', dependencies: [memory_cluster, cmocka]), suite: 'program',
     timeout: 120)
+test('kinds', executable('test_source_kinds', 'source/test_kinds.c', include_directories: root, dependencies: [source_dep, cmocka]),
+    workdir: recordings, suite: 'source')
 # compares docs/reference/check-rules.md with the rule tables
 test('rules_page', executable('test_rules_page', 'check/test_rules_page.c', include_directories: root,
     dependencies: [check_tree, cmocka], c_args: '-DSOURCE_ROOT="@0@"'.format(meson.project_source_root()),

@@ -163,7 +163,7 @@ static char *await_broker(const struct admin *a, int32_t broker, const GPtrArray
  * one log. One broker is still asked there, because a service can accept an entry and ignore it. */
 char *acl_batch_await(const struct admin *a, const GPtrArray *steps)
 {
-    if (admin_facts(a).kraft)
+    if (admin_is_kraft(a))
         return await_broker(a, query_route(a->write->query, TO_CONTROLLER).forwarder, steps);
     g_autoptr(GArray) brokers = lookup_brokers(a->mirror);
     char *why = NULL;

@@ -25,7 +25,7 @@ static bool broker_denies_by_default(const struct admin *a, int32_t broker)
     g_autofree char *value = g_strdup(g_hash_table_lookup(in_file, ALLOW_EVERYONE));
     if (value)
         return g_ascii_strcasecmp(g_strstrip(value), "false") == 0;
-    if (!admin_facts(a).remote_brokers)
+    if (!admin_kind(a).remote_brokers)
         return false;
     g_autofree char *class =
             err == EOPNOTSUPP ? settings_of_broker(a->write->query, broker, "authorizer.class.name") : NULL;

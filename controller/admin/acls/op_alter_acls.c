@@ -337,7 +337,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     }
     u->before = acls_decode(u->node.now);
     u->listed = acls_decode(u->node.now);
-    u->has_numbers = admin_facts(a).service.numbers_principals;
+    u->has_numbers = a->readers->service.numbers_principals;
     if (u->has_numbers)
         assume_names(u, plan);
     u->after = acls_decode(NULL);

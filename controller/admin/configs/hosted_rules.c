@@ -111,7 +111,7 @@ static int check_topic(const struct admin *a, const struct entity_update *u, con
 
 int hosted_rules_check(const struct admin *a, const struct entity_update *u, const int32_t *asked, char **ret_why)
 {
-    if (!admin_facts(a).hosted_brokers || u->entity.kind == ENTITY_BROKER)
+    if (!admin_kind(a).hosted_brokers || u->entity.kind == ENTITY_BROKER)
         return 0;
     return u->entity.kind == ENTITY_TOPIC ? check_topic(a, u, asked, ret_why) : check_quotas(u, ret_why);
 }
@@ -119,7 +119,7 @@ int hosted_rules_check(const struct admin *a, const struct entity_update *u, con
 void hosted_rules_foresee(const struct admin *a, const struct entity_update *u, struct plan *plan)
 {
     static const char protocol_key[] = "inter.broker.protocol.version";
-    if (!admin_facts(a).hosted_brokers || u->entity.kind != ENTITY_TOPIC)
+    if (!admin_kind(a).hosted_brokers || u->entity.kind != ENTITY_TOPIC)
         return;
     g_autofree char *of_retention = topic_config_retention_warning(u->after);
     if (of_retention)

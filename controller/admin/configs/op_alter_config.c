@@ -115,7 +115,7 @@ static void merge(const struct admin *a, struct entity_update *u, struct plan *p
     u->before = config_pairs(u->node.now);
     u->after = config_merge(&u->entity, u->before, op);
     /* A repeated value is not sent (min_isr.h), so the old spelling of the number stays. */
-    if (admin_facts(a).polled && min_isr_is_repeated(u))
+    if (admin_kind(a).polled && min_isr_is_repeated(u))
         g_hash_table_replace(u->after, g_strdup(MIN_ISR), g_strdup(g_hash_table_lookup(u->before, MIN_ISR)));
     if (u->entity.kind == ENTITY_BROKER)
         warn_of_unknown_keys(u, plan);
@@ -273,7 +273,7 @@ static int ask_brokers(const struct admin *a, const struct entity_update *u, str
                 "validated locally only (%s): a broker without Tiered Storage will not start while "
                 "remote.storage.enable is true",
                 why);
-    else if (err != 0 && e->kind == ENTITY_TOPIC && admin_facts(a).remote_brokers)
+    else if (err != 0 && e->kind == ENTITY_TOPIC && admin_kind(a).remote_brokers)
         plan_warn(plan, "validated locally only, so the brokers may still reject it: %s", why);
     return 0;
 }
@@ -424,7 +424,7 @@ static void send_settings(const struct admin *a, const struct entity_update *u, 
                 plan, ENOENT, "broker %d is not running, and its settings can be changed only while it runs", broker);
     else if (apply)
         writer_send(a, broker, r, 1, NULL, plan);
-    else if (u->entity.kind != ENTITY_BROKER || !admin_facts(a).service.applies_validations)
+    else if (u->entity.kind != ENTITY_BROKER || !a->readers->service.applies_validations)
         writer_validate(a, broker, r, plan);
 }
 

@@ -120,7 +120,7 @@ static void find_silent(const struct minimum_check *c, const GPtrArray *topics)
     for (guint i = 0; i < topics->len; i++)
         fallback_add_hosts(hosts, c->admin->mirror, topics->pdata[i]);
     g_autoptr(GPtrArray) pings = g_ptr_array_new();
-    for (guint i = 0; c->admin->write->query->facts.remote_brokers && i < hosts->len; i++) {
+    for (guint i = 0; c->admin->write->query->kind.remote_brokers && i < hosts->len; i++) {
         int32_t id = g_array_index(hosts, int32_t, i);
         if (g_hash_table_add(brokers, GINT_TO_POINTER(id)))
             g_ptr_array_add(pings, ping_once(c->admin->write, id));
@@ -243,7 +243,7 @@ static int count_open_brokers(const struct admin *a, int32_t cordoned, const cha
     g_autoptr(GPtrArray) requests = g_ptr_array_new();
     g_autoptr(Space) space = space_new();
     const struct DescribeLogDirsResponse *own = NULL;
-    for (guint i = 0; q->facts.remote_brokers && i < ids->len; i++)
+    for (guint i = 0; q->kind.remote_brokers && i < ids->len; i++)
         g_ptr_array_add(requests, broker_ask_log_dirs(q, g_array_index(ids, int32_t, i)));
     for (guint i = 0; i < requests->len; i++) {
         const struct DescribeLogDirsResponse *told = disk_space_receive(q, requests->pdata[i], space);

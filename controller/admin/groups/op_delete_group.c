@@ -31,7 +31,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
             *wire_add(c->query->memory, positions) = (struct position){p->topic, p->partition, POSITION_NONE, 0, NULL};
     if (!targets_resolve(a, &positions, c->group, &c->targets, plan))
         return;
-    d->may_hide = c->query->facts.remote_brokers && live_hides_topics(c->query);
+    d->may_hide = c->query->kind.remote_brokers && live_hides_topics(c->query);
     query_refuses(c->query, plan);
 }
 

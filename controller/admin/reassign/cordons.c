@@ -7,7 +7,7 @@
 bool reassign_can_cordon(const struct admin *a)
 {
     enum { LAST_VERSION_WITHOUT_CORDONS = 27 };
-    return admin_facts(a).polled && dialect_of(a->mirror).metadata_version > LAST_VERSION_WITHOUT_CORDONS;
+    return admin_kind(a).polled && dialect_of(a->mirror).metadata_version > LAST_VERSION_WITHOUT_CORDONS;
 }
 
 /* A polled tree may lack a new cordon, or show one that has been lifted, so the broker's config is read again. */

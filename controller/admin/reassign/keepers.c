@@ -14,7 +14,7 @@ static BrokerIds *deleted_at_once(const struct admin *a, const struct move *m, c
     g_autoptr(BrokerIds) added = broker_ids_without(m->target, p->replicas);
     if (partition_has_target(p, m->target))
         return broker_ids_new(NULL, 0);
-    bool by_kraft = admin_facts(a).polled && admin_facts(a).kraft;
+    bool by_kraft = admin_kind(a).polled && admin_is_kraft(a);
     if (by_kraft && m->in_progress && !m->cancels && reassign_needs_cancel(/* kafka4= */ true, m, p))
         return broker_ids_ref(p->adding);
     return broker_ids_without(added->n == 0 ? p->replicas : p->adding, m->target);

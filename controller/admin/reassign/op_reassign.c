@@ -25,8 +25,8 @@ static void find_unregistered(
         m->unregistered |= is_added;
         if (is_new) /* In ZooKeeper mode, a move also waits for the replicas that it keeps. */
             plan_warn(plan, "broker %d is %s, so %s", id, lookup_absence(a->mirror, id),
-                    is_added || !admin_facts(a).kraft ? "moves to it will wait"
-                                                      : "the replicas that stay on it are offline");
+                    is_added || !admin_is_kraft(a) ? "moves to it will wait"
+                                                   : "the replicas that stay on it are offline");
     }
 }
 

@@ -57,7 +57,7 @@ void reassign_foresee_cancels(const struct admin *a, void *state, struct plan *p
         const struct move *m = &g_array_index(b->moves, struct move, i);
         const struct partition_assignment *p = partition_of(a, b, m);
         bool changes_target = !m->cancels && m->in_progress && !partition_has_target(p, m->target);
-        if (changes_target && admin_facts(a).kraft && reassign_needs_cancel(b->facts.kafka4, m, p) &&
+        if (changes_target && admin_is_kraft(a) && reassign_needs_cancel(b->facts.kafka4, m, p) &&
                 cancel_cost(a->mirror, m, p) == COSTS_COPY)
             warn_of_second_copy(m, plan);
     }
@@ -89,7 +89,7 @@ static bool cancels_first(const struct admin *a, const struct batch *b, const st
 static void refuse_unknown_broker(const struct admin *a, const struct batch *b, const struct move *m,
         const struct partition_assignment *p, struct plan *plan)
 {
-    if (!m->unregistered || (admin_facts(a).kraft && !b->facts.lists_fenced && !m->in_progress))
+    if (!m->unregistered || (admin_is_kraft(a) && !b->facts.lists_fenced && !m->in_progress))
         return;
     for (uint32_t i = 0; i < m->target->n; i++) {
         int32_t id = m->target->id[i];
@@ -206,7 +206,7 @@ void reassign_send_requests(const struct admin *a, void *state, struct plan *pla
         if (m.cancels ? !m.in_progress : m.in_progress && partition_has_target(p, m.target))
             continue;
         g_array_append_val(sent, m);
-        if (!m.cancels && m.in_progress && admin_facts(a).kraft && cancels_first(a, b, &m, p, plan)) {
+        if (!m.cancels && m.in_progress && admin_is_kraft(a) && cancels_first(a, b, &m, p, plan)) {
             m.cancels = true;
             g_array_append_val(cancels, m);
         }

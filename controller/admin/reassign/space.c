@@ -116,7 +116,7 @@ static void check(struct space_check *s, Space *space, bool has_waited, struct p
     reassignment_keep_last(listed);
     for (guint i = 0; i < listed->len; i++)
         add_running(s, &g_array_index(listed, struct reassignment_entry, i));
-    if (a->write->query->facts.remote_brokers)
+    if (a->write->query->kind.remote_brokers)
         ask_brokers(s, space);
     else if (a->write->query->reader)
         measure_hosted(s, space);

@@ -6,10 +6,10 @@
 
 bool staging_refuses_live(const struct admin *a, const char *what, const char *advice, struct plan *plan)
 {
-    bool is_live = admin_facts(a).remote_brokers;
-    if (is_live)
+    bool is_remote = admin_kind(a).remote_brokers;
+    if (is_remote)
         plan_refuse(plan, EPERM, "only a hosted cluster can be told which %s to report. %s", what, advice);
-    return is_live;
+    return is_remote;
 }
 
 static void validate(const struct admin *a, void *state, struct plan *plan)

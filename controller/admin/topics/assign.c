@@ -81,7 +81,7 @@ static void add_brokers_of_controller(const struct admin *a, GArray *brokers)
 {
     enum { TIMEOUT_MS = 2000 };
     int32_t controller = lookup_controller(a->mirror);
-    if (admin_facts(a).kraft || controller < 0)
+    if (admin_is_kraft(a) || controller < 0)
         return;
     g_autoptr(Request) r = metadata_request();
     query_send_now(a->write->query, controller, r, TIMEOUT_MS);

@@ -13,7 +13,7 @@ enum { PATIENCE_US = 2 * G_USEC_PER_SEC };
 struct bare_topics {
     struct mirror *mirror;
     struct journal *errors;
-    bool is_polled;
+    struct cluster_kind kind;
     struct worker *timer;
 
     pthread_mutex_t lock; /* protects all below */
@@ -32,10 +32,10 @@ static void warn_if_bare(const struct bare_topics *b, const char *name)
     if (!lookup_topic_is_bare(b->mirror, name) || lookup_topic_is_marked(b->mirror, name))
         return;
     g_autofree char *path = path_join(TOPICS, name), *word = text_shell_word(name);
-    const char *state = b->is_polled ? "nothing was created in the cluster, because a topic needs a partition: this "
-                                       "directory exists only in the mount"
-                                     : "this directory is not a topic yet, because a topic needs a partition. Its "
-                                       "JSON goes in its file .data";
+    const char *state = b->kind.polled ? "nothing was created in the cluster, because a topic needs a partition: this "
+                                         "directory exists only in the mount"
+                                       : "this directory is not a topic yet, because a topic needs a partition. Its "
+                                         "JSON goes in its file .data";
     journal_error(b->errors, 0, path, "%s. To create the topic: mkdir -p brokers/topics/%s/partitions/0", state, word);
 }
 
@@ -112,7 +112,7 @@ void bare_topics_follow_plan(struct bare_topics *b, const struct request *r, str
     if (!is_followed(b, r))
         return;
     const char *topic = r->type == REQ_MKDIR ? path_child_of(r->path, TOPICS) : NULL;
-    bool asks_for_znode = r->raw && !b->is_polled;
+    bool asks_for_znode = r->raw && !b->kind.polled;
     if (topic && plan->type == PLAN_TXN && !asks_for_znode)
         note(b, topic);
     plan_on_end(plan, end_write, b);
@@ -129,12 +129,12 @@ void bare_topics_forget(struct bare_topics *b, const char *topic)
 
 /* ---- creation and destruction ---- */
 
-struct bare_topics *bare_topics_new(struct mirror *mirror, struct journal *errors, bool is_polled)
+struct bare_topics *bare_topics_new(struct mirror *mirror, struct journal *errors, struct cluster_kind kind)
 {
     struct bare_topics *b = g_new(struct bare_topics, 1);
     *b = (struct bare_topics){.mirror = mirror,
             .errors = errors,
-            .is_polled = is_polled,
+            .kind = kind,
             .timer = worker_new("bare topics", warn_after_pause, b),
             .names = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL)};
     pthread_mutex_init(&b->lock, NULL);

@@ -4,13 +4,14 @@
  * succeed, because it is the first step of `mkdir -p`, `cp -r` and `rsync`. If no partition follows, its user is
  * warned once, when the writes to topics have paused. Any thread may call these functions.
  */
+#include "controller/kafka/cluster_kind.h"
 #include "fs/base/journal.h"
 #include "fs/tree/policy.h"
 
 struct bare_topics;
 
 /* On a polled cluster, a bare topic exists only in the mount. */
-struct bare_topics *bare_topics_new(struct mirror *mirror, struct journal *errors, bool is_polled);
+struct bare_topics *bare_topics_new(struct mirror *mirror, struct journal *errors, struct cluster_kind kind);
 /* Gives the remaining warnings. */
 void bare_topics_free(struct bare_topics *b);
 

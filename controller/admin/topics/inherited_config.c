@@ -82,7 +82,7 @@ void inherited_config_review(const struct admin *a, const char *topic)
     struct review *r = a->write->review;
     g_autofree char *path = path_join("/config/topics", topic), *unread = NULL;
     g_autofree char *term = g_strconcat("the values that the new topic keeps from ", path + 1, NULL);
-    if (admin_facts(a).polled) /* CreateTopics replaces the config. */
+    if (admin_kind(a).polled) /* CreateTopics replaces the config. */
         return;
     if (tree_unreadable(a->mirror, path, "topic configs", &unread) != 0) {
         review_loss(r, "the topic may keep an earlier %s: %s", path + 1, unread);

@@ -40,7 +40,7 @@ bool strict_refuse_topic(const struct admin *a, const char *topic, struct plan *
         return false;
     g_autofree char *suggestion = suggest_name(a, topic);
     plan_refuse(plan, ENOENT, "topic %s does not exist%s%s", topic,
-            admin_facts(a).polled ? ", or this user may not describe it" : "", suggestion);
+            admin_kind(a).polled ? ", or this user may not describe it" : "", suggestion);
     return true;
 }
 

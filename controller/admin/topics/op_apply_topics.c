@@ -197,7 +197,7 @@ static void check_for_znodes(const struct admin *a, void *state, struct plan *pl
     struct document *d = state;
     __attribute__((cleanup(plan_clear))) struct plan ignored = {.type = PLAN_TXN};
     AUTO_TOPIC_BATCH b = batch_of(d, TOPIC_CONFIGURE);
-    if (admin_facts(a).remote_brokers && b.waiting.length > 1)
+    if (admin_kind(a).remote_brokers && b.waiting.length > 1)
         topic_batch_validate(a, &b, note_acceptance, &ignored);
     FOREACH_PART (p, d)
         run_step(p->type->znodes.validate, a, d, p, plan);
@@ -226,7 +226,7 @@ static void put_znodes(const struct admin *a, void *state, struct plan *plan)
             run_step(p->type->znodes.execute, a, d, p, plan);
     gather_refusals(d, plan);
     size_t size = txn_size(plan->txn) + plan->txn->n_ops * BYTES_PER_OPERATION;
-    if (admin_facts(a).remote_brokers && size > ZNODE_MAX_DATA)
+    if (admin_kind(a).remote_brokers && size > ZNODE_MAX_DATA)
         plan_refuse(plan, EFBIG,
                 "nothing was changed: the changes need %zu bytes, and ZooKeeper takes %d in one transaction. Write "
                 "fewer topics at a time, or use a kafka:// mount",

@@ -41,7 +41,7 @@ void topic_warn_of_unregistered(const struct admin *a, const struct bytes *assig
 
 const char *topic_deletion_advice(const struct admin *a)
 {
-    if (!admin_facts(a).hosted_brokers)
+    if (!admin_kind(a).hosted_brokers)
         return "";
     return ". In a mount with --wait, a deletion returns when it is done, unless it is paused or stuck";
 }
@@ -65,7 +65,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         return;
     }
     g_autofree char *other = topic_index_colliding(a->topics, topic);
-    if (other && admin_facts(a).polled && lookup_topic_is_bare(a->mirror, other)) /* The cluster does not have it. */
+    if (other && admin_kind(a).polled && lookup_topic_is_bare(a->mirror, other)) /* The cluster does not have it. */
         g_clear_pointer(&other, g_free);
     if (c->op->partitions > 0)
         bare_topics_forget(a->bare_topics, topic);
@@ -370,7 +370,7 @@ void topic_send_creation(
         const struct admin *a, const struct create_topic *op, GHashTable *config, bool apply, struct plan *plan)
 {
     g_autofree char *why = lookup_topic_is_taken(a->mirror, op->name) ? NULL : topic_why_leaderless(a, op);
-    if (why && !admin_facts(a).kraft) {
+    if (why && !admin_is_kraft(a)) {
         plan_refuse(plan, EINVAL, "%s", why);
         return;
     }

@@ -30,7 +30,7 @@ static bool is_taken(const struct admin *a, const char *topic)
 static void refuse_existing(const struct admin *a, void *state, struct plan *plan)
 {
     const char *topic = ((struct creation *)state)->op->name;
-    if (admin_facts(a).polled ? topic_count_partitions(a->mirror, topic) > 0 : lookup_topic_is_taken(a->mirror, topic))
+    if (admin_kind(a).polled ? topic_count_partitions(a->mirror, topic) > 0 : lookup_topic_is_taken(a->mirror, topic))
         plan_refuse(plan, EEXIST, "the topic already exists");
 }
 

@@ -50,7 +50,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         WIRE_FOREACH (t, op->named)
             if (!t->unchanged)
                 *wire_add(op->query->memory, op->targets) = *t;
-    } else if (plan->err == ENODATA && !op->query->facts.remote_brokers) {
+    } else if (plan->err == ENODATA && !op->query->kind.remote_brokers) {
         plan_refuse(plan, EPERM, "hosted brokers delete no message: %s", plan->reason);
     }
 }

@@ -135,8 +135,8 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
     const struct delete_topics *op = ((struct deletions *)state)->op;
     bool is_real = false; /* On a polled cluster, a topic without partitions is only a directory of the mount. */
     for (size_t i = 0; i < op->n; i++)
-        is_real |= admin_facts(a).polled ? topic_may_have_messages(a, op->names[i])
-                                         : lookup_topic_exists(a->mirror, op->names[i]);
+        is_real |= admin_kind(a).polled ? topic_may_have_messages(a, op->names[i])
+                                        : lookup_topic_exists(a->mirror, op->names[i]);
     plan->record->alters_cluster = is_real || plan->record->sent;
 }
 
@@ -146,8 +146,8 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
 static bool forbids_deletion(const struct admin *a, int32_t broker)
 {
     static const char key[] = "delete.topic.enable";
-    g_autofree char *enabled = admin_facts(a).hosted_brokers ? a->brokers.file_value(a->brokers.ctx, broker, key)
-                                                             : settings_of_broker(a->write->query, broker, key);
+    g_autofree char *enabled = admin_kind(a).hosted_brokers ? a->brokers.file_value(a->brokers.ctx, broker, key)
+                                                            : settings_of_broker(a->write->query, broker, key);
     return enabled && g_ascii_strcasecmp(g_strstrip(enabled), "false") == 0;
 }
 
@@ -160,7 +160,7 @@ static void add_hosted(void *ids, const struct hosted_view *broker)
 static GArray *find_candidates(const struct admin *a)
 {
     GArray *ids = lookup_brokers(a->mirror);
-    if (ids->len == 0 && admin_facts(a).hosted_brokers)
+    if (ids->len == 0 && admin_kind(a).hosted_brokers)
         a->brokers.inspect(a->brokers.ctx, -1, add_hosted, ids);
     return ids;
 }
@@ -314,7 +314,7 @@ static void probe_holders(const struct admin *a, const struct topic_assignment *
 static const char *describe_return(const struct admin *a)
 {
     const struct dialect now = dialect_of(a->write->query->tree);
-    if (!admin_facts(a).kraft)
+    if (!admin_is_kraft(a))
         return "the deletion finishes when the broker returns";
     if (dialect_keeps_strays(&now))
         return "it will keep their data in -stray directories, which you must remove";
@@ -446,7 +446,7 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
         report_directories(all, plan);
     plan->result_op = SIZE_MAX;
     admin_await_shown(a, path, shows_deletions, all, plan);
-    if (a->deletions && !admin_facts(a).kraft)
+    if (a->deletions && !admin_is_kraft(a))
         await_ends(a, all, probes);
 }
 

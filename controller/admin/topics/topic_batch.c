@@ -121,7 +121,7 @@ static void note_throttle(const struct admin *a, const Request *r)
 
 bool topic_batch_failed_for_quota(const struct admin *a, const struct plan *plan)
 {
-    if (plan->type != PLAN_REFUSE || !admin_facts(a).polled)
+    if (plan->type != PLAN_REFUSE || !admin_kind(a).polled)
         return false;
     return plan->err == EAGAIN || (plan->err == ETIMEDOUT && a->write->throttled_ms != 0);
 }

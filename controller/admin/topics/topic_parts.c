@@ -116,7 +116,7 @@ static void compare_counts(struct comparison *c, const struct create_topic *want
     } else if (wanted->partitions > now.partitions) {
         struct topic_part *p = add_part(c, topic, TOPIC_GROW);
         p->growth = (struct add_partitions){.topic = topic, .count = wanted->partitions};
-        if (!admin_facts(c->admin).polled)
+        if (!admin_kind(c->admin).polled)
             p->err = place_partitions(c->admin, p, now.replication_factor);
     } else if (wanted->partitions > 0 && wanted->partitions < now.partitions) {
         refuse(c, topic, EINVAL,
@@ -218,7 +218,7 @@ static void drop_bytes(void *bytes)
 static GHashTable *note_shown_configs(const struct admin *a, const struct create_topic *wanted, size_t n)
 {
     GHashTable *shown = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, drop_bytes);
-    for (size_t i = 0; admin_facts(a).polled && !a->write->review && i < n; i++) {
+    for (size_t i = 0; admin_kind(a).polled && !a->write->review && i < n; i++) {
         g_autofree char *path = path_join("/config/topics", wanted[i].name);
         g_hash_table_insert(shown, (char *)wanted[i].name, lookup_data(a->mirror, path));
     }
@@ -239,8 +239,8 @@ static void claim(struct review *r, const struct create_topic *wanted)
 static int reread(const struct admin *a, const struct create_topic *wanted, size_t n, char **ret_why)
 {
     struct query *q = a->write->query;
-    if (!q->facts.polled) {
-        int err = q->facts.remote_brokers ? query_catch_up(q) : 0;
+    if (!q->kind.polled) {
+        int err = q->kind.remote_brokers ? query_catch_up(q) : 0;
         return err == 0 ? 0 : explain(err, ret_why, "ZooKeeper does not respond; see .state/source");
     }
     write_prepare_connections(a);
@@ -271,7 +271,7 @@ GPtrArray *topic_parts_find(const struct admin *a, const struct create_topic *wa
     }
     g_autoptr(GHashTable) targets = admin_move_targets(a), metric_names = text_set_new();
     /* A mount that checks its writes adds a notification to each of them. */
-    bool may_lack_notifications = admin_facts(a).hosted_brokers && !a->checks_writes;
+    bool may_lack_notifications = admin_kind(a).hosted_brokers && !a->checks_writes;
     g_autoptr(GHashTable) pending =
             may_lack_notifications ? settings_find_pending_topics(a->write->query, NULL) : text_set_new();
     struct comparison c = {a, targets, metric_names, shown, pending, parts};

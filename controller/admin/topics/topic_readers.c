@@ -61,7 +61,7 @@ static bool may_have_streams_state(struct query *q)
     for (guint i = 0; topics && i < topics->len; i++)
         if (topic_may_hold_state(topics->pdata[i]))
             return true;
-    return q->facts.polled && live_hides_topics(q);
+    return q->kind.polled && live_hides_topics(q);
 }
 
 static struct topic_readers *read_readers(const struct admin *a)
@@ -75,10 +75,10 @@ static struct topic_readers *read_readers(const struct admin *a)
         q->deadline_ms = monotonic_ms() + READING_MS;
     /* Reading all groups of a live cluster is slow, and an application without state normally survives more partitions.
      * So a write that nobody reviews does it only if some application may have state. */
-    if (a->write->review || !q->facts.remote_brokers || may_have_streams_state(q))
+    if (a->write->review || !q->kind.remote_brokers || may_have_streams_state(q))
         q->reader->list_groups(q, NULL, &r->groups);
     struct failure of_list = query_take_failure(q);
-    if (!q->facts.remote_brokers)
+    if (!q->kind.remote_brokers)
         read_hosted(r);
     else if (r->groups.n > 0)
         q->reader->describe_groups(q, &r->groups, /* offsets= */ true);

@@ -156,7 +156,7 @@ bool topic_may_have_messages(const struct admin *a, const char *topic)
     g_autoptr(TopicAssignment) t = NULL;
     if (mirror_get(a->mirror, path, &data, NULL) != ZOK)
         return false;
-    return !admin_facts(a).remote_brokers ||
+    return !admin_kind(a).remote_brokers ||
            (data && (!topic_assignment_decode(data, &t, NULL) || t->partitions->len > 0));
 }
 

@@ -139,7 +139,8 @@ static void run_line(const char *line)
     } else if (strcmp(command, "down") == 0) {
         health.up = false;
     } else if (strcmp(command, "followed") == 0) {
-        files->config.admin->readers->config.source.polled = false;
+        files->config.admin->readers->config.source.kind =
+                (struct cluster_kind){.remote_brokers = true, .live = true, .in_zookeeper = true};
     } else if (strcmp(command, "requests") == 0) {
         if (words[1])
             assert_int_equal(requests, g_ascii_strtoll(words[1], NULL, 10));
@@ -187,7 +188,9 @@ static void run_section(void **state)
     struct admin admin = {.mirror = tree.mirror, .errors = errors};
     admin.readers = readers_new(&(struct readers_config){.tree = tree.mirror,
             .errors = errors,
-            .source = {.status = get_status, .health = get_health, .live = true, .polled = true},
+            .source = {.status = get_status,
+                    .health = get_health,
+                    .kind = {.remote_brokers = true, .live = true, .polled = true}},
             .client = client});
     files = state_new(&(struct state_config){.admin = &admin, .controller.show = show});
     health = (struct source_health){.up = true};

@@ -371,7 +371,7 @@ guint config_writer_send(struct config_writer *w, const GPtrArray *paths, guint 
 {
     g_autoptr(GPtrArray) open = g_ptr_array_new();
     struct slice s = {w, open};
-    bool polled = w->mover->state.config.is_polled;
+    bool polled = w->mover->state.config.kind.polled;
     do
         g_ptr_array_add(open, paths->pdata[from++]);
     while (from < paths->len && open->len < SLICE &&

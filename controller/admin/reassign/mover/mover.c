@@ -10,12 +10,12 @@
 /* A move on a live cluster can take hours, so --wait does not wait for it. */
 static gen_t held_for_moves(const struct mover *m, gen_t gen)
 {
-    return m->state.config.is_live ? settle_background(gen) : gen;
+    return m->state.config.kind.remote_brokers ? settle_background(gen) : gen;
 }
 
 gen_t mover_hold_now(struct mover *m)
 {
-    if (m->state.config.is_live)
+    if (m->state.config.kind.remote_brokers)
         return settle_hold_background_now(m->config.settle);
     return settle_hold_now(m->config.settle);
 }
@@ -250,11 +250,8 @@ struct mover *mover_new(const struct mover_config *config)
     pthread_condattr_setclock(&monotonic, CLOCK_MONOTONIC);
     pthread_cond_init(&m->changed, &monotonic);
     pthread_condattr_destroy(&monotonic);
-    reconciler_init(&m->state, &(struct reconciler_config){.tree = a->mirror,
-                                       .is_live = admin_facts(a).remote_brokers,
-                                       .is_polled = admin_facts(a).polled,
-                                       .report = report,
-                                       .ctx = a->errors});
+    reconciler_init(&m->state,
+            &(struct reconciler_config){.tree = a->mirror, .kind = admin_kind(a), .report = report, .ctx = a->errors});
     return m;
 }
 

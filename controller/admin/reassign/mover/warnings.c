@@ -11,7 +11,7 @@ GHashTable *mover_read_lists(struct query *q, const GArray *moves)
 {
     g_autoptr(GPtrArray) topics = throttle_topics_of(moves);
     g_autoptr(GHashTable) told =
-            q->facts.polled && topics->len > 0 ? query_reread_overrides(q, topics, throttle_list_keys, NULL) : NULL;
+            q->kind.polled && topics->len > 0 ? query_reread_overrides(q, topics, throttle_list_keys, NULL) : NULL;
     return throttle_lists_of(q->tree, moves, told);
 }
 
@@ -30,7 +30,7 @@ static GHashTable *read_rates(struct query *q, GHashTable *brokers)
     for (guint i = 0; i < ids->len; i++) {
         int32_t id = g_array_index(ids, int32_t, i);
         g_autofree char *path = g_strdup_printf("/config/brokers/%d", id);
-        bool is_stale = q->facts.polled && (!lookup_is_registered(q->tree, id) || query_reread(q, path, NULL) != 0);
+        bool is_stale = q->kind.polled && (!lookup_is_registered(q->tree, id) || query_reread(q, path, NULL) != 0);
         g_autoptr(Bytes) data = lookup_data(q->tree, path);
         g_autoptr(GHashTable) config = config_pairs(data);
         if (is_stale || tree_unreadable(q->tree, path, "configuration", NULL) != 0) {

@@ -1,13 +1,13 @@
 #pragma once
-/* A kind of source. To add one, define this struct beside its code and list it in `kinds` in source.c. */
+/* What each source implements. To add one, define this struct beside its code and list it in `sources` in source.c. */
 #include "controller/source/chroot.h"
 #include "controller/source/source.h"
 
-struct source_kind {
-    struct source_capabilities can;
-    /* The source's name (to be freed) if it is of this kind, else NULL. */
+struct source_ops {
+    struct cluster_kind kind;
+    /* The source's name (to be freed) if the options name such a source, else NULL. */
     char *(*probe)(const struct source_options *o);
-    /* Refuses options that do not apply. A kind without `load` must reject SOURCE_LOAD here or in `probe`. */
+    /* Refuses options that do not apply. A source without `load` must reject SOURCE_LOAD here or in `probe`. */
     int (*check)(const struct source *s, char **ret_why);
     /* Sets `s->store`, `s->executor` or `s->poller` if it is live, and `s->state` if it needs one. */
     int (*open)(struct source *s, const struct source_mount *mount, const struct store_config *config, char **ret_why);
