@@ -61,8 +61,6 @@ enum kafka_error admin_assign_replicas(const struct admin *a, struct broker_choi
     return KERR_NONE;
 }
 
-/* ---- partitions without a running broker ---- */
-
 static const struct partition_assignment *find_leaderless(const struct topic_assignment *t, const GArray *brokers)
 {
     for (guint i = 0; i < t->partitions->len; i++) {
@@ -76,7 +74,8 @@ static const struct partition_assignment *find_leaderless(const struct topic_ass
     return NULL;
 }
 
-/* The write has just read the brokers, but in ZooKeeper mode the broker that listed them may lag behind. */
+/* Adds the brokers that the controller lists. In ZooKeeper mode, the broker that the tree was just read from may not
+ * know all of them yet. */
 static void add_brokers_of_controller(const struct admin *a, GArray *brokers)
 {
     enum { TIMEOUT_MS = 2000 };

@@ -6,9 +6,9 @@
 #include "fs/base/worker.h"
 #include "fs/tree/path.h"
 
-/* Brokers log each refused validation, so the pause between two grows with the age of the deletion. */
+/* The pause between two requests grows with the age of the deletion, because brokers log each refused validation. */
 enum { MIN_PAUSE_MS = 5, MAX_PAUSE_MS = 200 };
-/* No response tells whether a deletion is stuck, and `.state/settled` must not wait forever. */
+/* The wait ends after this time, because no response reveals a stuck deletion, and `.state/settled` must not hang. */
 enum { PATIENCE_MS = 30000 };
 
 struct awaited_deletions {
@@ -20,7 +20,7 @@ struct awaited_deletions {
 
 struct deletion {
     char *topic;
-    gen_t gen; /* held */
+    gen_t gen; /* the generation of the barrier that this deletion holds */
     int64_t began_ms;
 };
 
@@ -56,8 +56,9 @@ static Request *probe_request(const GPtrArray *deletions)
     return r;
 }
 
-/* Ends the wait for this deletion, or queues it for the next request. `result` is NULL if there is none. */
-static void judge(struct awaited_deletions *d, struct deletion *deletion, Request *r, const struct result *result)
+/* Ends the wait for this deletion, or queues it for the next request. `result` is NULL if `r` has none for it. */
+static void handle_probe_result(
+        struct awaited_deletions *d, struct deletion *deletion, Request *r, const struct result *result)
 {
     bool is_free = result && (result->code == KERR_INVALID_REPLICA_ASSIGNMENT || result->code == KERR_NONE);
     bool was_created_again = topic_count_partitions(d->shared->mirror, deletion->topic) > 0;
@@ -75,7 +76,7 @@ static void judge(struct awaited_deletions *d, struct deletion *deletion, Reques
     }
 }
 
-static void pause_for(const GPtrArray *deletions)
+static void pause_before_probe(const GPtrArray *deletions)
 {
     int64_t newest_ms = 0;
     for (guint i = 0; i < deletions->len; i++)
@@ -87,7 +88,7 @@ static void pause_for(const GPtrArray *deletions)
 static void probe(void *awaited_deletions, GPtrArray *deletions)
 {
     struct awaited_deletions *d = awaited_deletions;
-    pause_for(deletions);
+    pause_before_probe(deletions);
     __attribute__((cleanup(write_end))) struct write_context w;
     write_begin(d->shared, &w, NULL, NULL);
     const struct route route = query_route(w.query, TO_CONTROLLER);
@@ -101,7 +102,7 @@ static void probe(void *awaited_deletions, GPtrArray *deletions)
     }
     for (guint i = 0; i < deletions->len; i++) {
         struct deletion *deletion = deletions->pdata[i];
-        judge(d, deletion, r, g_hash_table_lookup(by_topic, deletion->topic));
+        handle_probe_result(d, deletion, r, g_hash_table_lookup(by_topic, deletion->topic));
     }
 }
 

@@ -10,9 +10,9 @@
  */
 #include "controller/admin/admin.h"
 
-/* `shared` is the mount's own struct, and is borrowed. */
+/* `shared` is the mount's struct admin, not a write's copy of it. It is borrowed. */
 struct awaited_deletions *awaited_deletions_new(const struct admin *shared, struct settle *settle);
 /* Accepts NULL. */
 void awaited_deletions_free(struct awaited_deletions *d);
-/* The cluster has accepted the deletion of this topic. Any thread. */
+/* Starts to wait for a deletion that the cluster has accepted. Any thread may call this. */
 void awaited_deletions_add(struct awaited_deletions *d, const char *topic);

@@ -24,9 +24,7 @@ struct bare_topics {
     bool is_timing, is_closing;
 };
 
-/* ---- the warning ---- */
-
-/* The directory may have been removed since, or another client may have created the topic. */
+/* Since the mkdir, the directory may have been removed, or another client may have created the topic. */
 static void warn_if_bare(const struct bare_topics *b, const char *name)
 {
     if (!lookup_topic_is_bare(b->mirror, name) || lookup_topic_is_marked(b->mirror, name))
@@ -39,7 +37,7 @@ static void warn_if_bare(const struct bare_topics *b, const char *name)
     journal_error(b->errors, 0, path, "%s. To create the topic: mkdir -p brokers/topics/%s/partitions/0", state, word);
 }
 
-/* The lock stays held, so that a reader of `.state/settled` also waits for a warning that the timer is giving. */
+/* Logs the warnings under the lock, so that a reader of `.state/settled` also waits for those of the timer. */
 static void warn_locked(struct bare_topics *b)
 {
     g_autoptr(GPtrArray) names = text_sorted_keys(b->names);
@@ -71,9 +69,7 @@ static void warn_after_pause(void *bare_topics, GPtrArray *unused)
     pthread_mutex_unlock(&b->lock);
 }
 
-/* ---- writes ---- */
-
-static bool is_followed(const struct bare_topics *b, const struct request *r)
+static bool is_write_to_topics(const struct bare_topics *b, const struct request *r)
 {
     const char *path = r->new_path ? r->new_path : r->path;
     return b && r->context != CONTEXT_STATE && path_is_under(path, TOPICS);
@@ -81,7 +77,7 @@ static bool is_followed(const struct bare_topics *b, const struct request *r)
 
 void bare_topics_begin_write(struct bare_topics *b, const struct request *r)
 {
-    if (!is_followed(b, r))
+    if (!is_write_to_topics(b, r))
         return;
     pthread_mutex_lock(&b->lock);
     b->writes++;
@@ -98,7 +94,7 @@ static void end_write(void *bare_topics, enum txn_fate unused)
 }
 
 /* If the timer's thread cannot start, the warning still comes with `.state/settled` or at the unmount. */
-static void note(struct bare_topics *b, const char *topic)
+static void schedule_warning(struct bare_topics *b, const char *topic)
 {
     pthread_mutex_lock(&b->lock);
     g_hash_table_add(b->names, g_strdup(topic));
@@ -109,12 +105,12 @@ static void note(struct bare_topics *b, const char *topic)
 
 void bare_topics_follow_plan(struct bare_topics *b, const struct request *r, struct plan *plan)
 {
-    if (!is_followed(b, r))
+    if (!is_write_to_topics(b, r))
         return;
     const char *topic = r->type == REQ_MKDIR ? path_child_of(r->path, TOPICS) : NULL;
     bool asks_for_znode = r->raw && !b->kind.polled;
     if (topic && plan->type == PLAN_TXN && !asks_for_znode)
-        note(b, topic);
+        schedule_warning(b, topic);
     plan_on_end(plan, end_write, b);
 }
 
@@ -126,8 +122,6 @@ void bare_topics_forget(struct bare_topics *b, const char *topic)
     g_hash_table_remove(b->names, topic);
     pthread_mutex_unlock(&b->lock);
 }
-
-/* ---- creation and destruction ---- */
 
 struct bare_topics *bare_topics_new(struct mirror *mirror, struct journal *errors, struct cluster_kind kind)
 {

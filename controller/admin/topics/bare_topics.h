@@ -12,14 +12,14 @@ struct bare_topics;
 
 /* On a polled cluster, a bare topic exists only in the mount. */
 struct bare_topics *bare_topics_new(struct mirror *mirror, struct journal *errors, struct cluster_kind kind);
-/* Gives the remaining warnings. */
+/* Logs the remaining warnings first. */
 void bare_topics_free(struct bare_topics *b);
 
-/* Call these two before and after planning each request. The warnings wait until the plan has ended. `b` may be NULL.
- */
+/* Call the first before planning each request, and the second after it. They delay the warnings until the plan has
+ * ended. `b` may be NULL. */
 void bare_topics_begin_write(struct bare_topics *b, const struct request *r);
 void bare_topics_follow_plan(struct bare_topics *b, const struct request *r, struct plan *plan);
-/* A write has asked for the topic's first partitions, and reports its own outcome. `b` may be NULL. */
+/* Cancels the warning, for a write that adds the first partitions and reports its own outcome. `b` may be NULL. */
 void bare_topics_forget(struct bare_topics *b, const char *topic);
-/* Gives the warnings now. */
+/* Logs the pending warnings now, without waiting for a pause in the writes. */
 void bare_topics_warn(struct bare_topics *b);

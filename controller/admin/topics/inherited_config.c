@@ -29,8 +29,8 @@ void prepared_configs_free(struct prepared_configs *p)
     g_free(p);
 }
 
-/* The write's outcome does not matter, because a value counts only while the znode has it. A value that was written
- * for an earlier topic of this name was not meant for the new one, so it is not noted. */
+/* Remembers the values written for a topic that is not created yet. If the topic exists, they are not meant for a later
+ * topic of its name. The write's outcome does not matter, because a value counts only while the znode has it. */
 void inherited_config_note_write(const struct admin *a, const struct entity_update *u)
 {
     struct prepared_configs *p = a->prepared_configs;

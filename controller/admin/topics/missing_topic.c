@@ -5,7 +5,7 @@
 #include "controller/config/nearest.h"
 #include "controller/kafka/lookup.h"
 
-/* Returns the end of a message, to be freed. It can be empty. */
+/* Returns "; did you mean NAME?", or an empty string if no topic has a similar name. The caller frees it. */
 static char *suggest_name(const struct admin *a, const char *topic)
 {
     g_autoptr(GPtrArray) topics = mirror_children(a->mirror, "/brokers/topics");
@@ -21,7 +21,7 @@ void missing_topic_warn(const struct admin *a, const char *topic, const char *wh
     plan_warn(plan, "topic %s does not exist, so this %s has no effect%s", topic, what, suggestion);
 }
 
-/* On zk://, the tree can lack what another client has just created. Returns false if it has refused the plan. */
+/* Waits for other clients' changes, which the tree of zk:// can still lack. Returns false if it refuses the plan. */
 static bool catch_up(const struct admin *a, struct plan *plan)
 {
     int err = query_catch_up(a->write->query);

@@ -12,7 +12,7 @@
 #define KEYS_MOVE "keys will map to other partitions"
 #define FOR_GOOD "this cannot be undone"
 
-static guint count_after(const struct add_partitions *op)
+static guint count_partitions_after(const struct add_partitions *op)
 {
     g_autoptr(TopicAssignment) t = NULL;
     return topic_assignment_decode(op->assignment, &t, NULL) ? t->partitions->len : (guint)op->count;
@@ -55,14 +55,14 @@ static void warn_of_readers(const struct admin *a, void *state, struct plan *pla
 {
     const struct add_partitions *op = state;
     guint present = topic_count_partitions(a->mirror, op->topic);
-    if (present > 0 && count_after(op) > present)
+    if (present > 0 && count_partitions_after(op) > present)
         topic_readers_warn(a, op->topic, plan);
 }
 
 enum compaction { NOT_COMPACTED, MAY_BE_COMPACTED, COMPACTED };
 
 /* Initializes `u`, and adds the topic to it if the review needs its usage. */
-static enum compaction want_usage(const struct admin *a, const char *topic, struct usage *u)
+static enum compaction init_usage(const struct admin *a, const char *topic, struct usage *u)
 {
     const struct review *r = a->write->review;
     g_autofree char *path = path_join("/config/topics", topic), *unread = NULL;
@@ -79,16 +79,17 @@ static enum compaction want_usage(const struct admin *a, const char *topic, stru
 void partitions_expect_review(const struct admin *a, const char *topic)
 {
     __attribute__((cleanup(usage_clear))) struct usage u;
-    want_usage(a, topic, &u);
+    init_usage(a, topic, &u);
     usage_expect(a, &u);
 }
 
-/* Only a compacted topic loses something: the old value of a key stays in its old partition forever. */
+/* Tells the review that keys will map to other partitions. That is a loss only for a compacted topic, where the old
+ * value of a key stays in its old partition forever. */
 static void review_keys(const struct admin *a, const char *topic)
 {
     struct review *r = a->write->review;
     __attribute__((cleanup(usage_clear))) struct usage u;
-    enum compaction compaction = want_usage(a, topic, &u);
+    enum compaction compaction = init_usage(a, topic, &u);
     if (u.topics->len == 0)
         return;
     usage_read_for_review(a, &u);
@@ -106,7 +107,7 @@ static void review_keys(const struct admin *a, const char *topic)
     review_bind(r, "whether the topic is compacted and has messages", "%s", topic);
 }
 
-/* The first partitions make a directory a topic, which is how `cp -r` creates one. */
+/* Reviews the first partitions of a bare topic as the topic's creation. This is how `cp -r` creates a topic. */
 static void review_creation(const struct admin *a, const struct add_partitions *op, guint count)
 {
     g_autoptr(TopicAssignment) t = NULL;
@@ -123,7 +124,7 @@ static void review_creation(const struct admin *a, const struct add_partitions *
 static void review(const struct admin *a, void *state, struct plan *plan)
 {
     const struct add_partitions *op = state;
-    guint present = topic_count_partitions(a->mirror, op->topic), count = count_after(op);
+    guint present = topic_count_partitions(a->mirror, op->topic), count = count_partitions_after(op);
     g_autofree char *path = path_join("/brokers/topics", op->topic);
     g_autofree char *term = g_strconcat("the number of partitions of ", op->topic, NULL);
     review_claim(a->write->review, path, NULL);
@@ -148,7 +149,7 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
 {
     const struct add_partitions *op = state;
     guint present = topic_count_partitions(a->mirror, op->topic);
-    bool writes_back = plan->type == PLAN_TXN && present > 0 && count_after(op) <= present;
+    bool writes_back = plan->type == PLAN_TXN && present > 0 && count_partitions_after(op) <= present;
     if (!writes_back)
         undo_comment(plan, NULL, "partitions cannot be removed");
 }

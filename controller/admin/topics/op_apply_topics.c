@@ -1,5 +1,5 @@
-/* Applying a document of topics. Each step runs the same step of the operations that make up the write
- * (topic_parts.h), so they keep their guards, previews and undo steps. They share their requests. */
+/* Applying a document of topics. The write consists of parts, each an operation on one topic (topic_parts.h). Each step
+ * here runs the same step of every part, so parts keep their guards, previews and undo steps, but share requests. */
 #include <string.h>
 #include "controller/admin/last_reads.h"
 #include "controller/admin/topics/partition_limits.h"
@@ -22,9 +22,9 @@ struct document {
 
 /* ---- one step of one part ---- */
 
-/* The path of this write does not tell which topic a warning is about. A warning that is also a clause of the preview
- * keeps its words, so that the user sees it once. */
-static void pass_warnings(
+/* Copies a part's warnings to the plan, prefixed with the topic, which the written path does not name. A warning that
+ * is also a clause of the preview gets no prefix, so that the user sees it only once. */
+static void copy_warnings(
         const struct admin *a, struct document *d, const char *topic, const char *lines, struct plan *plan)
 {
     enum { MAX_WARNINGS = 1000 };
@@ -39,7 +39,7 @@ static void pass_warnings(
     }
 }
 
-/* Exchanges the review's text for that of the part, or back. */
+/* Swaps the review's text with the part's, so that a step writes to the part's preview. A second call swaps back. */
 static void swap_preview(struct review *r, struct topic_part *p)
 {
     if (!r)
@@ -53,7 +53,7 @@ static void swap_preview(struct review *r, struct topic_part *p)
 }
 
 /* A refusal ends only this part, so that the user learns of all faults at once. `step` may be NULL. */
-static void run_step(
+static void run_part_step(
         operation_step *step, const struct admin *a, struct document *d, struct topic_part *p, struct plan *plan)
 {
     if (!step || p->err != 0)
@@ -65,12 +65,12 @@ static void run_step(
     swap_preview(a->write->review, p);
     topic_part_take_verdict(&p->change, &own);
     if (p->err == 0 && own.reason)
-        pass_warnings(a, d, p->change.topic, own.reason, plan);
+        copy_warnings(a, d, p->change.topic, own.reason, plan);
     plan_take_completions(plan, &own);
     own.txn = NULL;
 }
 
-/* Refuses the write if any part is refused. A line of `.state/errors` has at most 64 KiB. */
+/* Refuses the write if any part is refused. The reason must fit in a line of `.state/errors`, which has 64 KiB. */
 static void gather_refusals(const struct document *d, struct plan *plan)
 {
     enum { MAX_TEXT = 32000, MAX_OTHERS = 100 };
@@ -112,17 +112,17 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         return;
     FOREACH_PART (p, d)
         if (p->change.action != TOPIC_CONFIGURE)
-            run_step(p->type->prepare, a, d, p, plan);
+            run_part_step(p->type->prepare, a, d, p, plan);
 }
 
 static void guard(const struct admin *a, void *state, struct plan *plan)
 {
     struct document *d = state;
     FOREACH_PART (p, d)
-        run_step(p->type->guard, a, d, p, plan);
+        run_part_step(p->type->guard, a, d, p, plan);
 }
 
-static void tell_totals(const struct document *d, struct review *r)
+static void review_totals(const struct document *d, struct review *r)
 {
     static const char *const verbs[] = {
             [TOPIC_CREATE] = "creates", [TOPIC_CONFIGURE] = "configures", [TOPIC_GROW] = "adds partitions to"};
@@ -151,8 +151,8 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     struct review *r = a->write->review;
     topic_parts_expect_review(a, d->parts);
     FOREACH_PART (p, d)
-        run_step(p->type->review, a, d, p, plan);
-    tell_totals(d, r);
+        run_part_step(p->type->review, a, d, p, plan);
+    review_totals(d, r);
     const char *previous = "";
     FOREACH_PART (p, d) {
         g_autofree char *term = g_strconcat("the difference between the file and topic ", p->change.topic, NULL);
@@ -176,7 +176,7 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
         __attribute__((cleanup(record_forget_undo))) struct record own = {0};
         if (is_partly_done && !p->change.is_applied)
             continue;
-        /* The tree may show the new partitions by now, which an operation expects only after a failure. */
+        /* The step gets the plan's type, because after a partial failure the tree may show the new partitions. */
         p->type->undo(a, p->change.state, &(struct plan){.type = plan->type, .record = &own});
         record_add_part(plan, p->change.topic, &own);
     }
@@ -200,7 +200,7 @@ static void check_for_znodes(const struct admin *a, void *state, struct plan *pl
     if (admin_kind(a).remote_brokers && b.waiting.length > 1)
         topic_batch_validate(a, &b, note_acceptance, &ignored);
     FOREACH_PART (p, d)
-        run_step(p->type->znodes.validate, a, d, p, plan);
+        run_part_step(p->type->znodes.validate, a, d, p, plan);
     gather_refusals(d, plan);
 }
 
@@ -208,7 +208,7 @@ static void foresee_for_znodes(const struct admin *a, void *state, struct plan *
 {
     struct document *d = state;
     FOREACH_PART (p, d)
-        run_step(p->type->znodes.foresee, a, d, p, plan);
+        run_part_step(p->type->znodes.foresee, a, d, p, plan);
 }
 
 static void put_znodes(const struct admin *a, void *state, struct plan *plan)
@@ -217,13 +217,13 @@ static void put_znodes(const struct admin *a, void *state, struct plan *plan)
     struct document *d = state;
     FOREACH_PART (p, d)
         if (p->change.action == TOPIC_CONFIGURE)
-            run_step(p->type->znodes.execute, a, d, p, plan);
+            run_part_step(p->type->znodes.execute, a, d, p, plan);
     /* A new topic needs no notification, because brokers read its config when they create its logs. */
     notifications_add(plan->txn, /* encode= */ false);
     a->write->has_notifications = true;
     FOREACH_PART (p, d)
         if (p->change.action != TOPIC_CONFIGURE)
-            run_step(p->type->znodes.execute, a, d, p, plan);
+            run_part_step(p->type->znodes.execute, a, d, p, plan);
     gather_refusals(d, plan);
     size_t size = txn_size(plan->txn) + plan->txn->n_ops * BYTES_PER_OPERATION;
     if (admin_kind(a).remote_brokers && size > ZNODE_MAX_DATA)
@@ -244,13 +244,13 @@ static void explain_quota(const struct admin *a, const struct document *d, struc
                 plan->reason);
 }
 
-/* Kafka applies the valid changes of a request even if it refuses others, so they are validated first. A single change
- * is not, because a validation also uses up the controller mutation quota. */
+/* Lets the cluster validate several changes first, because Kafka applies the valid changes of a request even if it
+ * refuses others. A single change is not validated, because a validation also uses up the controller mutation quota. */
 static void check_for_requests(const struct admin *a, void *state, struct plan *plan)
 {
     struct document *d = state;
     FOREACH_PART (p, d)
-        run_step(p->type->requests.validate, a, d, p, plan);
+        run_part_step(p->type->requests.validate, a, d, p, plan);
     AUTO_TOPIC_BATCH b = batch_of(d, TOPIC_GROW);
     d->default_factor = b.default_factor = topic_batch_default_factor(a, &b, plan);
     if (d->parts->len > 1)
@@ -274,14 +274,14 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
     AUTO_TOPIC_BATCH b = batch_of(d, TOPIC_GROW);
     FOREACH_PART (p, d)
         if (p->change.action == TOPIC_CONFIGURE)
-            run_step(config_announce, a, d, p, plan);
+            run_part_step(config_announce, a, d, p, plan);
     topic_batch_send(a, &b, plan);
     FOREACH_PART (p, d) {
         struct record outcome = {.applied = p->change.is_applied, .in_doubt = plan->record->in_doubt};
         if (p->change.action == TOPIC_CONFIGURE)
             last_reads_end_requests(a, p->update.path, &(struct plan){.record = &outcome});
     }
-    if (a->write->is_step) /* Its caller says what is left. */
+    if (a->write->is_step) /* --apply itself reports the changes that were not made. */
         return;
     if (b.waiting.length > 0)
         plan_refuse(plan, plan->err, "%s; later changes that were not sent: %u", plan->reason, b.waiting.length);

@@ -54,7 +54,7 @@ char *topic_why_name_is_not_free(const struct admin *a, const char *topic)
             "a topic of this name is being deleted (admin/delete_topics/%s)%s", topic, topic_deletion_advice(a));
 }
 
-/* AdminZkClient.validateTopicCreate; the caller has checked the form of the name. */
+/* Makes the checks of Kafka's AdminZkClient.validateTopicCreate. The caller has checked the form of the name. */
 static void prepare(const struct admin *a, void *state, struct plan *plan)
 {
     struct creation *c = state;
@@ -95,7 +95,7 @@ static void guard(const struct admin *a, void *state, struct plan *plan)
         config_guard(a, &c->config, plan);
 }
 
-/* A new topic repeats another only if all their settings are equal. `t` and `config` may be NULL. */
+/* Returns the topic's series (review.h), which only topics with equal settings share. `t` and `config` may be NULL. */
 static char *series_of(const struct topic_assignment *t, guint partitions, int64_t factor, GHashTable *config)
 {
     GString *series = g_string_new(NULL);
@@ -158,8 +158,8 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
 
 /* ---- as znodes ---- */
 
-/* Topics have ids since inter-broker protocol 2.8. */
-static bool finds_topic_ids(const struct admin *a)
+/* Returns whether the cluster gives its topics ids, as it does since inter-broker protocol 2.8. */
+static bool detect_topic_ids(const struct admin *a)
 {
     g_autoptr(GPtrArray) topics = mirror_children(a->mirror, "/brokers/topics");
     for (guint i = 0; topics && i < topics->len; i++) {
@@ -180,13 +180,13 @@ static bool finds_topic_ids(const struct admin *a)
 static bool uses_topic_ids(const struct admin *a)
 {
     if (!a->write->knows_topic_ids)
-        a->write->uses_topic_ids = finds_topic_ids(a);
+        a->write->uses_topic_ids = detect_topic_ids(a);
     a->write->knows_topic_ids = true;
     return a->write->uses_topic_ids;
 }
 
-/* The data is never null, because the next controller would fail on that. It includes the topic id. Otherwise the
- * controller would rewrite the znode to add one, and lose the partitions that were added meanwhile. */
+/* The result is never null, because the next controller would fail on that. If the cluster uses topic ids, it has one.
+ * Otherwise the controller would rewrite the znode to add the id, and lose the partitions added meanwhile. */
 struct bytes *topic_value_for_controller(const struct admin *a, struct bytes *assignment)
 {
     g_autoptr(TopicAssignment) t = NULL;
@@ -211,8 +211,8 @@ static int32_t replication_factor(const struct admin *a, const struct create_top
     return (int32_t)factor;
 }
 
-/* A bare topic keeps its id, which the controller already knows. */
-static struct bytes *place(const struct admin *a, const struct create_topic *op, struct plan *plan)
+/* Returns the new topic's assignment. A bare topic keeps its id, which the controller already knows. */
+static struct bytes *place_replicas(const struct admin *a, const struct create_topic *op, struct plan *plan)
 {
     g_autoptr(TopicAssignment) t = topic_assignment_new(), bare = topic_assignment_read(a->mirror, op->name, NULL);
     char *why = NULL;
@@ -229,20 +229,20 @@ static struct bytes *place(const struct admin *a, const struct create_topic *op,
 static void check_for_znodes(const struct admin *a, void *state, struct plan *plan)
 {
     struct creation *c = state;
-    c->assignment = c->op->partitions > 0 ? place(a, c->op, plan) : bytes_ref(c->op->assignment);
+    c->assignment = c->op->partitions > 0 ? place_replicas(a, c->op, plan) : bytes_ref(c->op->assignment);
     if (plan->type == PLAN_TXN && !topic_refuse_size(c->assignment, plan) && c->op->config)
         config_check_for_znodes(a, &c->config, plan);
 }
 
-/* mkdir(1) asks for mode 0777. A program that copies a tree asks for the mode of the original, or for owner-only
- * access. */
+/* Returns whether the request seems to come from a program that copies a tree. Such a program asks for the mode of the
+ * original or for owner-only access, while mkdir(1) asks for mode 0777. */
 static bool is_copy(const struct request *r)
 {
     return r && (r->context == CONTEXT_COPY || (r->type == REQ_MKDIR && r->mode != 0777));
 }
 
-/* Kafka creates config/topics/T for every topic. A copied tree brings its own file, which `cp -n` would not write over
- * an existing one. */
+/* Returns whether to create an empty config/topics/T, as Kafka does for every topic. A copied tree gets none, because
+ * it brings its own file, which `cp -n` would not write over an existing one. */
 static bool needs_empty_config(const struct admin *a, const struct creation *c)
 {
     if (!a->checks_writes || c->op->config || is_copy(a->write->request))
@@ -282,7 +282,7 @@ guint topic_count_partitions(struct mirror *m, const char *topic)
     return t ? t->partitions->len : 0;
 }
 
-static bool shows_size(struct mirror *m, const void *arg)
+static bool shows_partition_count(struct mirror *m, const void *arg)
 {
     const struct size *s = arg;
     return topic_count_partitions(m, s->topic) >= s->partitions;
@@ -291,7 +291,7 @@ static bool shows_size(struct mirror *m, const void *arg)
 void topic_await_partitions(const struct admin *a, const char *topic, guint partitions, struct plan *plan)
 {
     g_autofree char *path = path_join("/brokers/topics", topic);
-    admin_await_shown(a, path, shows_size, &(struct size){topic, partitions}, plan);
+    admin_await_shown(a, path, shows_partition_count, &(struct size){topic, partitions}, plan);
 }
 
 void topic_add_to_request(
@@ -364,8 +364,8 @@ static void send_creation(
     topic_await_partitions(a, op->name, partitions, plan);
 }
 
-/* In ZooKeeper mode, Kafka stores a partition without a running broker, and lets the request time out. Clients then
- * cannot see that partition, and a deletion waits for its brokers. KRaft refuses it by itself. */
+/* In ZooKeeper mode, this refuses a partition without a running broker. Kafka would store it and let the request time
+ * out. Clients could not see that partition, and a deletion would wait for its brokers. KRaft refuses it by itself. */
 void topic_send_creation(
         const struct admin *a, const struct create_topic *op, GHashTable *config, bool apply, struct plan *plan)
 {

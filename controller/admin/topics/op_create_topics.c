@@ -21,7 +21,7 @@ static void for_each_topic(operation_step *step, const struct admin *a, const st
     }
 }
 
-static bool is_taken(const struct admin *a, const char *topic)
+static bool exists_or_collides(const struct admin *a, const char *topic)
 {
     g_autofree char *other = topic_index_colliding(a->topics, topic);
     return other || lookup_topic_exists(a->mirror, topic);
@@ -34,8 +34,8 @@ static void refuse_existing(const struct admin *a, void *state, struct plan *pla
         plan_refuse(plan, EEXIST, "the topic already exists");
 }
 
-/* A single topic is not validated first, so this finds out whether its name is free. EACCES is ignored, because Kafka
- * lets a user create a topic that the user may not describe. */
+/* Reads the topic again to learn whether its name is free, because the cluster does not validate a single topic first.
+ * EACCES is ignored, because Kafka lets a user create a topic that the user may not describe. */
 static void reread_single(const struct admin *a, const char *topic, struct plan *plan)
 {
     g_autofree char *path = g_strconcat("/brokers/topics/", topic, NULL), *why = NULL;
@@ -61,7 +61,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     for (size_t i = 0; i < b->n && plan->type == PLAN_TXN; i++) {
         const char *name = b->topics[i].op->name;
         topic_refuse_collision(metric_names, name, plan);
-        taken = taken || is_taken(a, name);
+        taken = taken || exists_or_collides(a, name);
     }
     /* Refresh the tree before refusing a name, since the topic may be gone. If the tree lacks an existing topic, the
      * cluster itself refuses the name. */
@@ -117,7 +117,7 @@ static void put_znodes(const struct admin *a, void *state, struct plan *plan)
 
 /* ---- as CreateTopics ---- */
 
-static struct topic_batch all_waiting(const struct batch *b)
+static struct topic_batch batch_of_all_topics(const struct batch *b)
 {
     struct topic_batch all = {.default_factor = b->default_factor};
     for (size_t i = 0; i < b->n; i++)
@@ -140,7 +140,7 @@ static void explain_failure(const struct admin *a, const struct batch *b, struct
 
 static void let_cluster_validate(const struct admin *a, const struct batch *b, struct plan *plan)
 {
-    AUTO_TOPIC_BATCH all = all_waiting(b);
+    AUTO_TOPIC_BATCH all = batch_of_all_topics(b);
     while (all.waiting.length > 0 && plan->type == PLAN_TXN) {
         g_autoptr(GPtrArray) taken = g_ptr_array_new();
         g_autoptr(Request) r = topic_batch_take(a, &all, /* validate_only= */ true, taken);
@@ -153,7 +153,7 @@ static void let_cluster_validate(const struct admin *a, const struct batch *b, s
 static void check_for_requests(const struct admin *a, void *state, struct plan *plan)
 {
     struct batch *b = state;
-    AUTO_TOPIC_BATCH all = all_waiting(b);
+    AUTO_TOPIC_BATCH all = batch_of_all_topics(b);
     b->default_factor = topic_batch_default_factor(a, &all, plan);
     if (b->n > 1)
         let_cluster_validate(a, b, plan);
@@ -170,7 +170,7 @@ static void rehearse(const struct admin *a, void *state, struct plan *plan)
 
 static void send_requests(const struct admin *a, void *state, struct plan *plan)
 {
-    AUTO_TOPIC_BATCH all = all_waiting(state);
+    AUTO_TOPIC_BATCH all = batch_of_all_topics(state);
     topic_batch_send(a, &all, plan);
     if (all.waiting.length > 0)
         plan_refuse(plan, plan->err, "%s; %u later topics were not sent", plan->reason, all.waiting.length);

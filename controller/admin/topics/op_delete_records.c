@@ -57,15 +57,15 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
 
 /* ---- the guard ---- */
 
-static void check_has_read(struct query *q, struct group *g, const struct target *t)
+static void check_group_has_read(struct query *q, struct group *g, const struct target *t)
 {
     const struct group_partition *p = group_find_offset(g, t->topic, t->partition);
     int64_t committed = p ? p->committed : UNKNOWN;
     bool valid = committed >= 0 && (committed <= t->end || t->uncounted);
     if (t->offset <= t->start || (valid && committed >= t->offset))
         return;
-    /* A share group's start offset can stay behind although it has processed everything. Its lag was read after the
-     * partition's end, so a lag of 0 includes the messages to be deleted. */
+    /* A share group passes if it has processed everything, because its start offset can stay behind. Its lag was read
+     * after the partition's end, so a lag of 0 includes the messages to be deleted. */
     if (p && group_partition_is_processed(p))
         return;
     g_autofree char *file = text_shell_word(query_format(q, ".state/groups/%s/offsets", g->name));
@@ -90,7 +90,7 @@ static void guard(const struct admin *a, void *state, struct plan *plan)
         group_merge_assignments(q->memory, g);
         WIRE_FOREACH (t, op->targets)
             if (g_hash_table_contains(topics, t->topic))
-                check_has_read(q, g, t);
+                check_group_has_read(q, g, t);
         if (query_refuses(q, plan))
             return;
         check_topics_known(q, g);
@@ -204,7 +204,7 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
 
 /* ---- as znodes ---- */
 
-/* A hosted partition that gets this far has only staged messages, or none. */
+/* Only raises the staged start offsets. prepare() has refused hosted partitions that may hold real messages. */
 static void raise_starts(const struct admin *a, void *state, struct plan *plan)
 {
     const struct trimming *op = state;

@@ -50,7 +50,7 @@ static void bind_idleness(struct review *r, const struct topic_usage *t)
         review_bind(r, term, "%" G_GINT64_FORMAT " %d", t->ends, t->at_least);
 }
 
-static void tell_totals(struct review *r, const struct usage *u)
+static void review_totals(struct review *r, const struct usage *u)
 {
     int64_t messages = 0, bytes = 0;
     bool at_least = false;
@@ -65,7 +65,7 @@ static void tell_totals(struct review *r, const struct usage *u)
     review_lead(r, "deletes %u topics with %s%s%s", u->topics->len, count, size ? " and " : "", size ? size : "");
 }
 
-static void tell_loss(const struct admin *a, const struct topic_usage *t)
+static void review_topic(const struct admin *a, const struct topic_usage *t)
 {
     bool unread = t->groups && t->groups->len == 0;
     g_autofree char *messages = usage_messages(t->uncounted, t->messages, t->at_least), *readers = usage_users(t);
@@ -92,7 +92,8 @@ static void tell_loss(const struct admin *a, const struct topic_usage *t)
     review_bind_groups(a->write->review, t);
 }
 
-/* A znode without any value does not count, because it may be a topic whose files were removed. */
+/* Returns whether the topic is bare and has a valid assignment. A znode without any value does not count, because it
+ * may be a topic whose files were removed. */
 static bool has_empty_assignment(struct mirror *m, const char *topic)
 {
     g_autoptr(TopicAssignment) t = topic_assignment_read(m, topic, NULL);
@@ -123,9 +124,9 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     }
     usage_read(a->write->query, &u);
     for (guint i = 0; i < u.topics->len; i++)
-        tell_loss(a, &g_array_index(u.topics, struct topic_usage, i));
+        review_topic(a, &g_array_index(u.topics, struct topic_usage, i));
     if (u.topics->len > 1)
-        tell_totals(a->write->review, &u);
+        review_totals(a->write->review, &u);
     usage_explain(&u, a->write->review);
 }
 
@@ -142,7 +143,7 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
 
 /* ---- as znodes in /admin/delete_topics ---- */
 
-/* The setting is static, so the file of a hosted broker tells it, even if that broker is down. */
+/* delete.topic.enable is static, so a hosted broker's properties file has its value, even if that broker is down. */
 static bool forbids_deletion(const struct admin *a, int32_t broker)
 {
     static const char key[] = "delete.topic.enable";
@@ -157,7 +158,7 @@ static void add_hosted(void *ids, const struct hosted_view *broker)
 }
 
 /* Returns the brokers that can win the next election. */
-static GArray *find_candidates(const struct admin *a)
+static GArray *find_controller_candidates(const struct admin *a)
 {
     GArray *ids = lookup_brokers(a->mirror);
     if (ids->len == 0 && admin_kind(a).hosted_brokers)
@@ -173,7 +174,7 @@ static void refuse_if_disabled(const struct admin *a, struct plan *plan)
             plan_refuse(plan, EPERM, "the controller, broker %d, runs with delete.topic.enable=false", controller);
         return;
     }
-    g_autoptr(GArray) candidates = find_candidates(a);
+    g_autoptr(GArray) candidates = find_controller_candidates(a);
     for (guint i = 0; i < candidates->len && plan->type == PLAN_TXN; i++) {
         int32_t id = g_array_index(candidates, int32_t, i);
         if (forbids_deletion(a, id))
@@ -206,7 +207,7 @@ static void put_markers(const struct admin *a, void *state, struct plan *plan)
     }
 }
 
-/* ---- as DeleteTopics; by id, so that a request that arrives late spares a new topic of the same name ---- */
+/* ---- as DeleteTopics, by topic id, so that a late request cannot delete a new topic of the same name ---- */
 
 static bool is_replaced(const struct topic_assignment *old, const struct topic_assignment *now)
 {
@@ -215,7 +216,7 @@ static bool is_replaced(const struct topic_assignment *old, const struct topic_a
 
 /* Compares `d->topic`, which the mount showed before the tree was refreshed, with the current topic. The deletion stays
  * DUE only if that is still the same topic. */
-static void resolve(const struct admin *a, struct deletion *d, struct plan *plan)
+static void check_still_same_topic(const struct admin *a, struct deletion *d, struct plan *plan)
 {
     g_autoptr(TopicAssignment) shown = d->topic;
     d->topic = topic_assignment_read(a->mirror, d->name, NULL);
@@ -237,7 +238,8 @@ static void resolve(const struct admin *a, struct deletion *d, struct plan *plan
     }
 }
 
-static struct deletion *find(const GPtrArray *due, const struct DeleteTopicsResponse_DeletableTopicResult *result)
+static struct deletion *find_deletion(
+        const GPtrArray *due, const struct DeleteTopicsResponse_DeletableTopicResult *result)
 {
     char id[23];
     uuid_to_text(result->TopicId.bytes, id);
@@ -271,7 +273,7 @@ static bool send_due(const struct admin *a, const GPtrArray *all, struct plan *p
     bool again = false;
     for (guint i = 0; i < results->len; i++) {
         struct result *result = &g_array_index(results, struct result, i);
-        struct deletion *d = find(all, result->item);
+        struct deletion *d = find_deletion(all, result->item);
         if (result->code == KERR_THROTTLING_QUOTA_EXCEEDED &&
                 (again || request_outwait_throttle(r, query_route(a->write->query, TO_CONTROLLER).deadline_ms))) {
             again = true;
@@ -287,7 +289,7 @@ static bool send_due(const struct admin *a, const GPtrArray *all, struct plan *p
     return again;
 }
 
-static bool holds(const struct topic_assignment *t, int32_t broker)
+static bool has_replica_on(const struct topic_assignment *t, int32_t broker)
 {
     for (guint i = 0; i < t->partitions->len; i++)
         if (broker_ids_contain(g_array_index(t->partitions, struct partition_assignment, i).replicas, broker))
@@ -311,7 +313,7 @@ static void probe_holders(const struct admin *a, const struct topic_assignment *
     }
 }
 
-static const char *describe_return(const struct admin *a)
+static const char *describe_broker_return(const struct admin *a)
 {
     const struct dialect now = dialect_of(a->write->query->tree);
     if (!admin_is_kraft(a))
@@ -331,9 +333,10 @@ static GPtrArray *find_dead_holders(
     gpointer id, probe;
     g_hash_table_iter_init(&it, probes);
     while (g_hash_table_iter_next(&it, &id, &probe))
-        if (!request_await_response(probe) && ((Request *)probe)->err == ETIMEDOUT && holds(t, GPOINTER_TO_INT(id)))
+        if (!request_await_response(probe) && ((Request *)probe)->err == ETIMEDOUT &&
+                has_replica_on(t, GPOINTER_TO_INT(id)))
             g_ptr_array_add(warnings, g_strdup_printf("broker %d holds replicas of %s and is down: %s",
-                                              GPOINTER_TO_INT(id), name, describe_return(a)));
+                                              GPOINTER_TO_INT(id), name, describe_broker_return(a)));
     return warnings;
 }
 
@@ -356,8 +359,8 @@ static bool has_unregistered_holder(struct mirror *m, const struct topic_assignm
     return false;
 }
 
-/* The review has just asked each registered broker with a replica for its log sizes. So probes are needed only if
- * something stayed unknown, or if a broker is not registered. */
+/* Warns of the dead brokers that hold replicas. The review has just asked each registered broker with a replica for its
+ * log sizes, so probes are needed only if something stayed unknown, or if a broker is not registered. */
 static void foresee_dead_holders(const struct admin *a, void *state, struct plan *plan)
 {
     const struct delete_topics *op = ((struct deletions *)state)->op;
@@ -386,7 +389,7 @@ static bool shows_deletions(struct mirror *m, const void *arg)
 }
 
 /* Saves the topics as the mount shows them. This must run before anything refreshes the tree. */
-static void note_shown(const struct admin *a, void *state, struct plan *plan)
+static void save_shown_topics(const struct admin *a, void *state, struct plan *plan)
 {
     const struct deletions *all = state;
     for (size_t i = 0; i < all->op->n; i++) {
@@ -396,8 +399,8 @@ static void note_shown(const struct admin *a, void *state, struct plan *plan)
     }
 }
 
-/* A deletion that needs a dead broker cannot go on, and has had its warning. */
-static void await_ends(const struct admin *a, const GPtrArray *all, GHashTable *probes)
+/* Makes --wait wait for the deletions, except for those that a dead broker blocks. These have had a warning. */
+static void await_deletions(const struct admin *a, const GPtrArray *all, GHashTable *probes)
 {
     for (guint i = 0; i < all->len; i++) {
         const struct deletion *d = all->pdata[i];
@@ -429,7 +432,7 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
     bool due = a->write->review || admin_reread(a, path, plan);
     for (guint i = 0; due && i < all->len; i++) {
         struct deletion *d = all->pdata[i];
-        resolve(a, d, plan);
+        check_still_same_topic(a, d, plan);
         if (d->state == DUE)
             probe_holders(a, d->topic, probes);
     }
@@ -447,7 +450,7 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
     plan->result_op = SIZE_MAX;
     admin_await_shown(a, path, shows_deletions, all, plan);
     if (a->deletions && !admin_is_kraft(a))
-        await_ends(a, all, probes);
+        await_deletions(a, all, probes);
 }
 
 void admin_delete_topics(const struct admin *a, const struct delete_topics *op, struct plan *ret)
@@ -455,7 +458,7 @@ void admin_delete_topics(const struct admin *a, const struct delete_topics *op, 
     static const struct operation type = {.guard = guard,
             .review = review,
             .znodes = {.validate = check_for_znodes, .execute = put_markers},
-            .requests = {.validate = note_shown, .execute = send_requests, .foresee = foresee_dead_holders},
+            .requests = {.validate = save_shown_topics, .execute = send_requests, .foresee = foresee_dead_holders},
             .undo = undo};
     g_autofree char *part = op->n == 1 ? path_join("/brokers/topics", op->names[0]) : g_strdup("/brokers/topics");
     g_autoptr(GPtrArray) all = g_ptr_array_new_with_free_func(deletion_free);

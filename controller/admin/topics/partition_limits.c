@@ -4,8 +4,8 @@
 #include "controller/kafka/lookup.h"
 #include "fs/base/units.h"
 
-/* These are a fifth above the measurements in docs/reference/limits.md, because a cluster that fills its memory to the
- * last byte cannot start again. A new partition needs more until the brokers have created it. */
+/* These memory estimates are a fifth above the measurements in docs/reference/limits.md, because a cluster that fills
+ * its memory completely cannot start again. A new partition needs extra memory until the brokers have created it. */
 enum { BYTES_PER_PARTITION = 850, BYTES_PER_REPLICA = 240, BYTES_PER_NEW_PARTITION = 500 };
 
 char *partitions_why_too_many(int32_t count)
@@ -15,7 +15,8 @@ char *partitions_why_too_many(int32_t count)
     return g_strdup_printf("a topic has at most %d partitions here", MAX_TOPIC_PARTITIONS);
 }
 
-/* An impossible count or factor is not taken at its word, so that it gets its own error later. */
+/* Returns the topic's size after the write. It ignores an impossible count and limits the factor to the number of
+ * brokers, so that such a value gets its own error later, instead of one about memory. */
 static struct topic_size wanted_size(const struct admin *a, const struct create_topic *topic, struct topic_size now)
 {
     g_autoptr(TopicAssignment) assignment = NULL;

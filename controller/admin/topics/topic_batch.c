@@ -7,7 +7,7 @@
 #include "fs/base/clock.h"
 #include "fs/base/text.h"
 
-/* KRaft refuses a request that needs more metadata records. */
+/* KRaft refuses a request that needs more metadata records than this. */
 enum { MAX_RECORDS = 10000 };
 
 /* ---- building requests ---- */
@@ -22,7 +22,7 @@ int32_t topic_batch_default_factor(const struct admin *a, const struct topic_bat
     return 0;
 }
 
-/* With eligible leader replicas, min.insync.replicas takes a second record. */
+/* Each key takes one metadata record. With eligible leader replicas, min.insync.replicas takes a second one. */
 static int64_t count_key_records(const GPtrArray *keys)
 {
     return keys->len + g_ptr_array_find_with_equal_func((GPtrArray *)keys, MIN_ISR, g_str_equal, NULL);
@@ -128,7 +128,7 @@ bool topic_batch_failed_for_quota(const struct admin *a, const struct plan *plan
 
 /* ---- validating ---- */
 
-static void take_verdicts(const struct admin *a, Request *r, const GPtrArray *changes, topic_verdict *take)
+static void report_verdicts(const struct admin *a, Request *r, const GPtrArray *changes, topic_verdict *take)
 {
     note_throttle(a, r);
     g_autoptr(GArray) results = request_results(r);
@@ -158,7 +158,7 @@ static void validate_together(
     }
     for (guint i = 0; i < requests->len; i++) {
         if (writer_end_validation(a, requests->pdata[i], &route))
-            take_verdicts(a, requests->pdata[i], changes->pdata[i], take);
+            report_verdicts(a, requests->pdata[i], changes->pdata[i], take);
         else if (plan->type == PLAN_TXN)
             writer_refuse_unvalidated(a, requests->pdata[i], plan);
     }
@@ -224,8 +224,8 @@ static void await_applied(const struct admin *a, const GList *all, bool of_confi
 
 /* ---- sending ---- */
 
-/* The controller mutation quota, or a deletion that has not ended, may let only some topics of a request pass. This
- * waits for both if the deadline allows, and moves the other topics from `results` back into `waiting`. */
+/* Moves the topics that the controller mutation quota or an unfinished deletion has delayed from `results` back into
+ * `waiting`. It first waits for the delay to end, and leaves them in `results` if the deadline does not allow that. */
 static void requeue_delayed(
         const struct admin *a, const Request *r, GArray *results, const GPtrArray *taken, GQueue *waiting)
 {

@@ -2,7 +2,7 @@
 /* Sends the changes of many topics in few requests. These functions block. */
 #include "controller/admin/topics/topics.h"
 
-/* They are sent in this order. A creation is the most likely to fail, and added partitions cannot be removed. */
+/* Changes are sent in this order, because a creation is the most likely to fail, and partitions cannot be removed. */
 enum topic_action { TOPIC_CREATE, TOPIC_CONFIGURE, TOPIC_GROW, N_TOPIC_ACTIONS };
 
 struct topic_change {
@@ -25,19 +25,19 @@ static inline void topic_batch_clear(struct topic_batch *b)
 }
 #define AUTO_TOPIC_BATCH __attribute__((cleanup(topic_batch_clear))) struct topic_batch
 
-/* Returns the batch's `default_factor`. It may refuse the plan. */
+/* Returns the value to store in the batch's `default_factor`. It may refuse the plan. */
 int32_t topic_batch_default_factor(const struct admin *a, const struct topic_batch *b, struct plan *plan);
 /* Moves as many waiting changes as fit in one request to `taken`, and returns that request. */
 Request *topic_batch_take(const struct admin *a, struct topic_batch *b, bool validate_only, GPtrArray *taken);
 
-/* `verdict` is a refusal, or has the type PLAN_TXN. */
+/* Receives the result of validating one change. `verdict` is a refusal, or a PLAN_TXN if the change is valid. */
 typedef void topic_verdict(struct topic_change *change, const struct plan *verdict);
 /* Lets the cluster validate each waiting change. It refuses `plan` only if a whole request fails. */
 void topic_batch_validate(const struct admin *a, struct topic_batch *b, topic_verdict *take, struct plan *plan);
-/* The same for only as many changes as fit in one request. */
+/* Like topic_batch_validate(), but only for as many changes as fit in one request. */
 void topic_batch_validate_next(const struct admin *a, struct topic_batch *b, topic_verdict *take, struct plan *plan);
-/* Sends the waiting changes, and waits until the tree shows them. It sends no further request after a failure. A step
- * (write.h) fails with EAGAIN where another write would wait for the mutation quota. */
+/* Sends the waiting changes, and waits until the tree shows them. It sends no further request after a failure. After
+ * write_begin_step(), it fails with EAGAIN instead of waiting for the controller mutation quota. */
 void topic_batch_send(const struct admin *a, struct topic_batch *b, struct plan *plan);
 /* Returns whether the plan is a refusal that the controller mutation quota has caused. */
 bool topic_batch_failed_for_quota(const struct admin *a, const struct plan *plan);

@@ -12,8 +12,8 @@
 
 struct comparison {
     const struct admin *admin;
-    GHashTable *targets;      /* of the moves */
-    GHashTable *metric_names; /* of the new topics so far */
+    GHashTable *targets;      /* from admin_move_targets() */
+    GHashTable *metric_names; /* for topic_refuse_collision() */
     GHashTable *shown;        /* topic -> its config (struct bytes) before the tree was read again */
     GHashTable *pending;      /* the topics whose stored config still needs a notification */
     GPtrArray *parts;
@@ -44,7 +44,7 @@ static struct topic_part *add_part(struct comparison *c, const char *topic, enum
     return p;
 }
 
-G_GNUC_PRINTF(4, 5) static void refuse(struct comparison *c, const char *topic, int err, const char *fmt, ...)
+G_GNUC_PRINTF(4, 5) static void add_refused_part(struct comparison *c, const char *topic, int err, const char *fmt, ...)
 {
     struct topic_part *p = add_part(c, topic, TOPIC_CREATE); /* No step runs for a refused part. */
     va_list args;
@@ -75,7 +75,7 @@ static void add_creation(struct comparison *c, const struct create_topic *wanted
     topic_part_take_verdict(&p->change, &verdict);
 }
 
-/* A znode needs the replicas of the new partitions. */
+/* Chooses the replicas of the new partitions, which the topic's znode must list. Returns 0, or an errno. */
 static int place_partitions(const struct admin *a, struct topic_part *p, int32_t factor)
 {
     g_autoptr(TopicAssignment) t = topic_assignment_read(a->mirror, p->growth.topic, &p->seen);
@@ -104,22 +104,24 @@ static bool has_move(const struct comparison *c, const char *topic)
     return false;
 }
 
-/* Kafka gives a new partition as many replicas as partition 0 has now, so a move must end first, even a queued one. */
+/* Adds a part if more partitions are wanted, and refuses fewer partitions or another replication factor. Partitions
+ * cannot be added during a move, even a queued one, because Kafka gives them as many replicas as partition 0 has at
+ * that time. */
 static void compare_counts(struct comparison *c, const struct create_topic *wanted, struct topic_counts now)
 {
     const char *topic = wanted->name;
     g_autofree char *why_too_many = partitions_why_too_many(wanted->partitions);
     if (wanted->partitions > now.partitions && why_too_many) {
-        refuse(c, topic, EINVAL, "%s", why_too_many);
+        add_refused_part(c, topic, EINVAL, "%s", why_too_many);
     } else if (wanted->partitions > now.partitions && has_move(c, topic)) {
-        refuse(c, topic, EBUSY, "it is being reassigned. Add the partitions when its moves have ended");
+        add_refused_part(c, topic, EBUSY, "it is being reassigned. Add the partitions when its moves have ended");
     } else if (wanted->partitions > now.partitions) {
         struct topic_part *p = add_part(c, topic, TOPIC_GROW);
         p->growth = (struct add_partitions){.topic = topic, .count = wanted->partitions};
         if (!admin_kind(c->admin).polled)
             p->err = place_partitions(c->admin, p, now.replication_factor);
     } else if (wanted->partitions > 0 && wanted->partitions < now.partitions) {
-        refuse(c, topic, EINVAL,
+        add_refused_part(c, topic, EINVAL,
                 "it has %d partitions, not %d, and Kafka cannot remove partitions. Write \"partitions\":%d, or leave "
                 "the field out",
                 now.partitions, wanted->partitions, now.partitions);
@@ -127,15 +129,15 @@ static void compare_counts(struct comparison *c, const struct create_topic *want
     if (wanted->replication_factor == 0 || wanted->replication_factor == now.replication_factor)
         return;
     if (now.replication_factor == 0)
-        refuse(c, topic, EOPNOTSUPP, "its replication factor is unknown. Leave the field out");
+        add_refused_part(c, topic, EOPNOTSUPP, "its replication factor is unknown. Leave the field out");
     else
-        refuse(c, topic, EINVAL,
+        add_refused_part(c, topic, EINVAL,
                 "its replication factor is %d, not %d, and this file moves no replica. Correct the field, or first run "
                 "`cp .state/plans/replicas/%s/%d admin/reassign_partitions`",
                 now.replication_factor, wanted->replication_factor, topic, wanted->replication_factor);
 }
 
-/* The throttled replicas stay, and so does the spelling of a value that stays the same. */
+/* Keeps the old value of a throttled-replicas key, and the old spelling of a value whose meaning does not change. */
 static void keep_old_pair(void *key, void *old, void *update)
 {
     const struct entity_update *u = update;
@@ -179,13 +181,13 @@ static void compare_topic(struct comparison *c, const struct create_topic *wante
     g_autofree char *why = NULL;
     int err = topic_definition_counts(a->mirror, wanted->name, c->targets, &now, &why);
     if (lookup_topic_is_marked(a->mirror, wanted->name)) {
-        refuse(c, wanted->name, EBUSY,
+        add_refused_part(c, wanted->name, EBUSY,
                 "the topic is being deleted. Leave it out, or wait until admin/delete_topics/%s has gone",
                 wanted->name);
     } else if (err == ENOENT) {
         add_creation(c, wanted);
     } else if (err != 0) {
-        refuse(c, wanted->name, err, "%s", why);
+        add_refused_part(c, wanted->name, err, "%s", why);
     } else {
         compare_counts(c, wanted, now);
         if (wanted->scope == SCOPE_DOCUMENT)
@@ -195,7 +197,7 @@ static void compare_topic(struct comparison *c, const struct create_topic *wante
 
 /* ---- all topics ---- */
 
-/* The queue is read first, because a move goes from there to the tree. */
+/* Reads the mover's queue before the tree, so as not to miss a move that passes from the queue to the tree. */
 GHashTable *admin_move_targets(const struct admin *a)
 {
     g_autoptr(GArray) queued = mover_unbegun(a->mover);
@@ -213,9 +215,10 @@ static void drop_bytes(void *bytes)
     bytes_unref(bytes);
 }
 
-/* A stale tree can make a user write back what another client has just changed, which a guard refuses. With -o confirm
- * such a write is reviewed instead, because a check for drift must show the difference. */
-static GHashTable *note_shown_configs(const struct admin *a, const struct create_topic *wanted, size_t n)
+/* Returns the configs as the mount shows them, so that the guard can refuse a write that restores what another client
+ * has just changed. With -o confirm the table stays empty and such a write is reviewed instead, because a check for
+ * drift must show the difference. */
+static GHashTable *save_shown_configs(const struct admin *a, const struct create_topic *wanted, size_t n)
 {
     GHashTable *shown = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, drop_bytes);
     for (size_t i = 0; admin_kind(a).polled && !a->write->review && i < n; i++) {
@@ -225,8 +228,8 @@ static GHashTable *note_shown_configs(const struct admin *a, const struct create
     return shown;
 }
 
-/* A corrected document discards the held one, even if it changes nothing. */
-static void claim(struct review *r, const struct create_topic *wanted)
+/* Claims what the document sets, so that a corrected document discards the held one even if it changes nothing. */
+static void claim_topic(struct review *r, const struct create_topic *wanted)
 {
     g_autofree char *topic = path_join("/brokers/topics", wanted->name);
     g_autofree char *config = path_join("/config/topics", wanted->name);
@@ -236,7 +239,7 @@ static void claim(struct review *r, const struct create_topic *wanted)
         review_claim(r, config, NULL);
 }
 
-static int reread(const struct admin *a, const struct create_topic *wanted, size_t n, char **ret_why)
+static int reread_topics(const struct admin *a, const struct create_topic *wanted, size_t n, char **ret_why)
 {
     struct query *q = a->write->query;
     if (!q->kind.polled) {
@@ -261,8 +264,8 @@ GPtrArray *topic_parts_find(const struct admin *a, const struct create_topic *wa
 {
     GPtrArray *parts = g_ptr_array_new_with_free_func(part_free);
     g_autofree char *why = NULL;
-    g_autoptr(GHashTable) shown = note_shown_configs(a, wanted, n);
-    int err = reread(a, wanted, n, &why);
+    g_autoptr(GHashTable) shown = save_shown_configs(a, wanted, n);
+    int err = reread_topics(a, wanted, n, &why);
     if (err == 0)
         err = topic_definition_check_list(a->mirror, &why);
     if (err != 0) {
@@ -278,7 +281,7 @@ GPtrArray *topic_parts_find(const struct admin *a, const struct create_topic *wa
     for (size_t i = 0; i < n; i++) {
         compare_topic(&c, &wanted[i]);
         if (a->write->review)
-            claim(a->write->review, &wanted[i]);
+            claim_topic(a->write->review, &wanted[i]);
     }
     g_ptr_array_sort(parts, compare_parts);
     return parts;
@@ -297,7 +300,7 @@ struct topic_batch topic_parts_batch(const GPtrArray *parts, enum topic_action l
     return b;
 }
 
-/* The configs come first, because only they have limits to count messages for. */
+/* Configs are announced first, because only they have retention limits, and a topic's first announcement sets them. */
 void topic_parts_expect_review(const struct admin *a, const GPtrArray *parts)
 {
     AUTO_TOPIC_BATCH b = topic_parts_batch(parts, TOPIC_GROW);

@@ -14,15 +14,15 @@ struct topic_part {
     struct alter_config alter; /* of `update` */
     struct zstat seen;         /* of `growth` */
 
-    GString *preview; /* its clauses of the review */
+    GString *preview; /* the part's clauses of the review */
     bool takes;       /* as in struct review */
-    int err;          /* It is refused if this is not 0. */
+    int err;          /* The part is refused if this is not 0. */
     char *why;
 };
 
 /* Returns the parts (struct topic_part), sorted by topic. A difference that no operation can remove is a refused part.
- * A config update is prepared, and the other parts are not. This blocks, and refuses the plan if the current state is
- * unknown. The parts borrow `wanted`. */
+ * The prepare step has run only for the parts that change a config. This blocks, and refuses the plan if the current
+ * state is unknown. The parts borrow `wanted`. */
 GPtrArray *topic_parts_find(const struct admin *a, const struct create_topic *wanted, size_t n, struct plan *plan);
 /* If `verdict` is a refusal, the part is refused for the same reason. */
 void topic_part_take_verdict(struct topic_change *change, const struct plan *verdict);

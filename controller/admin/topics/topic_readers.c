@@ -9,17 +9,17 @@
 #include "fs/base/clock.h"
 #include "fs/base/text.h"
 
-/* A warning must not use up the time of the write that it is about. */
+/* Reading the groups has its own deadline, so that a warning cannot use up the time of the write. */
 enum { READING_MS = 4000, MAX_NAMED = 20 };
 
 struct topic_readers {
-    struct query query; /* It has failed if some groups are unknown. */
+    struct query query; /* The query holds a failure if some groups are unknown. */
     group_list groups;
     TopicUsers *users;
     GHashTable *stateful; /* The set of the groups that have a changelog or repartition topic; NULL until needed. */
 };
 
-static GHashTable *find_stateful(const struct topic_readers *r)
+static GHashTable *find_stateful_groups(const struct topic_readers *r)
 {
     GHashTable *stateful = g_hash_table_new(NULL, NULL);
     g_autoptr(GPtrArray) topics = mirror_children(r->query.tree, "/brokers/topics");
@@ -32,19 +32,20 @@ static GHashTable *find_stateful(const struct topic_readers *r)
     return stateful;
 }
 
-/* A classic group does not say that it belongs to Kafka Streams. Its client ids do, or the names of its topics. */
+/* A classic group has no type for Kafka Streams, so this also checks its client ids and the names of its topics. */
 static bool is_streams_application(struct topic_readers *r, const struct group *g)
 {
     WIRE_FOREACH (m, g->members)
         if (m->client && strstr(m->client, "-StreamThread-"))
             return true;
     if (!r->stateful)
-        r->stateful = find_stateful(r);
+        r->stateful = find_stateful_groups(r);
     return g->type == GROUP_STREAMS || g_hash_table_contains(r->stateful, g);
 }
 
-/* This can run on the FUSE thread, and reading the offsets of all groups would take too long there. */
-static void read_hosted(struct topic_readers *r)
+/* Reads the members of all groups, but the offsets only of Kafka Streams applications. This can run on the FUSE thread,
+ * where reading the offsets of all groups would take too long. */
+static void read_hosted_groups(struct topic_readers *r)
 {
     r->users = topic_users_new(&r->groups);
     WIRE_FOREACH (g, r->groups) {
@@ -79,7 +80,7 @@ static struct topic_readers *read_readers(const struct admin *a)
         q->reader->list_groups(q, NULL, &r->groups);
     struct failure of_list = query_take_failure(q);
     if (!q->kind.remote_brokers)
-        read_hosted(r);
+        read_hosted_groups(r);
     else if (r->groups.n > 0)
         q->reader->describe_groups(q, &r->groups, /* offsets= */ true);
     query_fail_with(q, of_list);

@@ -2,8 +2,8 @@
 /* Says who is affected if a topic gets more partitions. A write reads the groups only once. */
 #include "controller/admin/admin.h"
 
-/* Warns of the Kafka Streams applications that read the topic. For a step of a directory (write.h), the review also
- * gets all groups that read it. On a live cluster this asks the brokers, and it never refuses the plan. */
+/* Warns of the Kafka Streams applications that read the topic. After write_begin_step(), the review also gets all
+ * groups that read it. On a live cluster this asks the brokers. It never refuses the plan. */
 void topic_readers_warn(const struct admin *a, const char *topic, struct plan *plan);
 
 struct topic_readers;

@@ -3,7 +3,7 @@
 #include "controller/admin/configs/configs.h"
 #include "controller/admin/writer.h"
 
-/* The state of `topic_creation`. */
+/* The state of the operation `topic_creation`, which creates one topic. */
 struct creation {
     const struct create_topic *op;
     struct alter_config alter;
@@ -16,10 +16,10 @@ void creation_clear(struct creation *c);
 
 /* Returns what to append to a message that says that a topic is being deleted. It can be empty. */
 const char *topic_deletion_advice(const struct admin *a);
-/* If a topic of this name is being deleted, returns the reason that a creation gets, to be freed. Otherwise NULL. */
+/* Returns the reason to refuse a creation, to be freed, if a topic of this name is being deleted. Otherwise NULL. */
 char *topic_why_name_is_not_free(const struct admin *a, const char *topic);
-/* Refuses the plan if the name collides with that of an earlier call. `metric_names` starts as a text_set_new(), and
- * borrows the name (op_create_topics.c). */
+/* Refuses the plan if `name` differs from the name of an earlier call at most in `.` and `_`. `metric_names` collects
+ * the names, which it borrows, and starts as a text_set_new(). This function is in op_create_topics.c. */
 void topic_refuse_collision(GHashTable *metric_names, const char *name, struct plan *plan);
 /* Refuses the plan and returns true if the assignment is too large for a znode. */
 bool topic_refuse_size(const struct bytes *assignment, struct plan *plan);
@@ -50,9 +50,9 @@ void topic_add_to_request(
 
 /* ---- op_add_partitions.c ---- */
 
-/* Its state is a struct add_partitions. */
+/* The operation that adds partitions to one topic. Its state is a struct add_partitions. */
 extern const struct operation topic_growth;
-/* Calls usage_expect() for what its review step will read. */
+/* Calls usage_expect() for what the review step of `topic_growth` will read. */
 void partitions_expect_review(const struct admin *a, const char *topic);
 /* Returns a CreatePartitions request without topics. */
 Request *partitions_request(const struct admin *a, bool apply);

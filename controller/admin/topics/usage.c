@@ -114,7 +114,7 @@ void usage_expect(const struct admin *a, const struct usage *u)
     }
 }
 
-/* Returns NULL unless `u` is for one announced topic, and has its limits or none. */
+/* Returns the announced entry for the one topic of `u`, or NULL if there is none or `u` has other retention limits. */
 static const struct topic_usage *find_expected(const struct expected_usage *e, const struct usage *u)
 {
     gpointer index;

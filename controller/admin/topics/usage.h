@@ -22,7 +22,7 @@ char *usage_users(const struct topic_usage *t);
 const char *usage_tiering(const struct topic_usage *t);
 /* If the topic is internal, adds who depends on it to the review, unless its text already says so. */
 void review_internal_topic(struct review *r, const char *topic);
-/* Binds that groups use the topic, or may do so. A first group then makes the confirmation fail. */
+/* Binds that groups use the topic, or may do so. If the preview showed no group, a new one fails the confirmation. */
 void review_bind_groups(struct review *r, const struct topic_usage *t);
 /* Returns whether the topic's last write is more than an hour old. */
 bool usage_is_idle(const struct topic_usage *t);
@@ -31,8 +31,8 @@ char *usage_last_write(const struct topic_usage *t);
 /* If some of the usage is unknown, adds the reason to the review. */
 void usage_explain(const struct usage *u, struct review *r);
 
-/* A write with many operations announces what each review will read, so that all topics share their requests. Only the
- * first announcement of a topic sets its limits. */
+/* A write with many operations announces with usage_expect() what each review will read, so that all topics share their
+ * requests. Only the first announcement of a topic sets its retention limits. */
 struct expected_usage {
     struct usage all;
     GHashTable *indexes; /* topic -> its index in `all`; NULL if nothing was announced */
