@@ -18,10 +18,10 @@ static bool only_deletes_offsets(const position_list *positions)
     return true;
 }
 
-/* While a group has members, Kafka only lets it lose the offsets of topics that they do not subscribe to. It decides
- * that for each partition, so all positions are checked here first, and a write is not applied in part. Returns the end
- * of a sentence that begins with the number of members, or NULL if the change is allowed. */
-static const char *why_members_refuse(const struct group_change *c, const position_list *positions)
+/* Returns why the group's members prevent the change, or NULL if they do not. The text follows "group G has N members".
+ * Kafka only lets such a group delete offsets of topics that no member subscribes to. It decides that for each
+ * partition, so all positions are checked here first, and a write is not applied in part. */
+static const char *why_members_prevent_change(const struct group_change *c, const position_list *positions)
 {
     const struct group *g = c->group;
     if (!only_deletes_offsets(positions) || g->other_protocol)
@@ -44,7 +44,7 @@ bool group_change_begin(struct group_change *c, const position_list *positions, 
         return !query_refuses(q, plan);
     const char *type = g->type == GROUP_SHARE ? "share" : g->type == GROUP_STREAMS ? "streams" : NULL;
     g_autofree char *members = text_shell_word(query_format(q, "%s/members", c->directory));
-    const char *refusal = g->members.n > 0 ? why_members_refuse(c, positions) : NULL;
+    const char *refusal = g->members.n > 0 ? why_members_prevent_change(c, positions) : NULL;
     if (type)
         plan_refuse(plan, EOPNOTSUPP, "%s is a %s group: use kafka-%s-groups.sh", g->name, type, type);
     else if (refusal)
@@ -80,14 +80,16 @@ void group_change_stores(const struct admin *a, const char *name, struct plan *p
 
 /* ---- for -o confirm ---- */
 
-/* Without a valid offset, auto.offset.reset decides: the group may have been about to read all, or read nothing. */
+/* Returns the most messages that the group can skip. Without a valid offset, auto.offset.reset decides where it reads.
+ * So an invalid old offset counts as the partition's start, and a deleted offset as its end. */
 static int64_t count_skipped(const struct target *t)
 {
     bool valid = t->committed >= t->start && t->committed <= t->end;
     return MAX((t->offset < 0 ? t->end : target_highest(t)) - (valid ? t->committed : t->start), 0);
 }
 
-/* A hosted topic without staged offsets counts as having messages. */
+/* Returns whether the group may skip messages of a hosted topic without staged offsets. Such a topic counts as having
+ * messages. */
 static bool may_skip_uncounted(const struct target *t)
 {
     return t->position->kind != POSITION_EARLIEST &&
@@ -116,8 +118,8 @@ const char *group_change_skips(const struct group_change *c)
             deletes_offset && !unknown ? ", and those that arrive before it starts" : "");
 }
 
-/* The distance between two offsets is an upper bound even where the partition's ends are unknown. Without an
- * offset, auto.offset.reset may send the group to the start. */
+/* Returns the most messages that the group can read again. The distance between two offsets is an upper bound even
+ * where the partition's ends are unknown. Without an offset, auto.offset.reset may send the group to the start. */
 static int64_t count_reread(const struct target *t)
 {
     int64_t reached = t->committed;
@@ -143,7 +145,7 @@ const char *group_change_rereads(const struct group_change *c)
 
 /* ---- undo ---- */
 
-static void append_words(GString *out, const GString *lines)
+static void append_lines_as_shell_words(GString *out, const GString *lines)
 {
     g_auto(GStrv) split = g_strsplit(lines->str, "\n", -1);
     for (char **line = split; *line && **line; line++) {
@@ -152,7 +154,7 @@ static void append_words(GString *out, const GString *lines)
     }
 }
 
-/* Each topic has its own step, because a write is refused as a whole if retention has passed one of its offsets. */
+/* Each topic has its own undo step, because a write is refused whole if retention has passed one of its offsets. */
 static void undo_topic(const struct group_change *c, const target_list *targets, struct plan *plan)
 {
     struct query *q = c->query;
@@ -177,11 +179,11 @@ static void undo_topic(const struct group_change *c, const target_list *targets,
     g_autofree char *directory = text_shell_word(c->directory);
     g_autoptr(GString) condition = g_string_new(NULL), command = g_string_new(NULL);
     g_string_printf(condition, "committed %s", directory);
-    append_words(condition, after);
+    append_lines_as_shell_words(condition, after);
     undo_require_same_topic(condition, q->tree, targets->items->topic);
     if (recreates)
         g_string_printf(command, "mkdir -p %s && ", directory);
-    append_words(g_string_append(command, "printf '%s\\n'"), before);
+    append_lines_as_shell_words(g_string_append(command, "printf '%s\\n'"), before);
     g_string_append_printf(command, " >> %s/offsets", directory);
     undo_step(plan, condition->str, command->str);
 }

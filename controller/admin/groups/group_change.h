@@ -24,5 +24,4 @@ const char *group_change_rereads(const struct group_change *c);
 /* Adds the undo steps for the partitions that the record lists as done, or for all targets if it lists none. */
 void group_change_undo(const struct group_change *c, struct plan *plan);
 
-/* For writer_results(). */
 #define ACTIVE_GROUP_ADVICE "the group has members: stop its consumers first"

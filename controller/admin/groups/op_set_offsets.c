@@ -15,10 +15,9 @@ struct setting {
     target_list named;
 };
 
-/* ---- an export whose topics have numbers as names ---- */
-
-/* A topic that this user may not describe counts as missing, because its offsets could not be set anyway. */
-static int32_t count_possible(const struct inventory *v, const position_list *positions)
+/* Counts the positions whose partition may exist. A topic that this user may not describe counts as missing, because
+ * its offsets could not be set anyway. */
+static int32_t count_possible_positions(const struct inventory *v, const position_list *positions)
 {
     int32_t n = 0;
     WIRE_FOREACH (p, *positions) {
@@ -30,8 +29,9 @@ static int32_t count_possible(const struct inventory *v, const position_list *po
     return n;
 }
 
-/* The line `g,7,0,5` is either from an export, for topic 7, or it is for partition 7 of topic g, with a field that is
- * ignored. The partitions that exist decide. If both readings are possible, the text is not taken as an export. */
+/* Returns whether the text is an export of topics whose names are numbers. The line `g,7,0,5` is either for group g and
+ * topic 7, or for partition 7 of topic g, with a field that is ignored. The partitions that exist decide. If both
+ * readings are possible, the text is not taken as an export. */
 static bool is_numeric_export(struct query *q, const char *text, struct plan *plan)
 {
     g_autofree char *selected = NULL;
@@ -49,9 +49,9 @@ static bool is_numeric_export(struct query *q, const char *text, struct plan *pl
             if (g_hash_table_add(seen, (char *)p->topic))
                 *wire_add(q->memory, names) = p->topic;
     struct inventory v;
-    if (!q->reader->topics(q, &v, &names) || count_possible(&v, &exported) == 0)
+    if (!q->reader->topics(q, &v, &names) || count_possible_positions(&v, &exported) == 0)
         return false;
-    if (count_possible(&v, &plain) < plain.n)
+    if (count_possible_positions(&v, &plain) < plain.n)
         return true;
     plan_warn(plan,
             "these lines were read as TOPIC,PARTITION,OFFSET, although they also fit GROUP,TOPIC,PARTITION,OFFSET. "
@@ -59,10 +59,8 @@ static bool is_numeric_export(struct query *q, const char *text, struct plan *pl
     return false;
 }
 
-/* ---- the steps ---- */
-
-/* Returns false if the operation has ended. An export of several groups can arrive in several writes, of which only
- * some have this group's lines. */
+/* Parses this group's positions. Returns false if it has refused the plan or there is nothing to do. An export of
+ * several groups can arrive in several writes, of which only some have this group's lines. */
 static bool parse(const struct admin *a, const struct setting *s, position_list *ret, struct plan *plan)
 {
     struct query *q = a->write->query;
@@ -123,9 +121,9 @@ static void validate(const struct admin *a, void *state, struct plan *plan)
         plan->type = PLAN_NOTHING;
 }
 
-/* Shows the offsets that stay. The writing program may have stopped at the line that was held, before the lines for the
- * other partitions. */
-static void tell_result(const struct group_change *c, struct review *review)
+/* Adds the offsets that stay to the review. The writing program may have stopped at the line that was held, before the
+ * lines for the other partitions. */
+static void review_remaining_offsets(const struct group_change *c, struct review *review)
 {
     g_autoptr(GHashTable) changed = g_hash_table_new(g_str_hash, g_str_equal);
     g_autoptr(GPtrArray) others = g_ptr_array_new_with_free_func(g_free);
@@ -175,7 +173,7 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     if (!skips && !rereads && c->targets.n > 1)
         review_lead(a->write->review, "sets %d offsets of %s", c->targets.n, c->group->name);
     if (!a->write->request->appends || request_count_lines(a->write->request) > 1)
-        tell_result(c, a->write->review);
+        review_remaining_offsets(c, a->write->review);
 }
 
 static void undo(const struct admin *a, void *state, struct plan *plan)
@@ -245,7 +243,7 @@ static void add_deletion(Request *r, const struct target *t)
     wire_add(r->memory, body->Topics.items[body->Topics.n - 1].Partitions)->PartitionIndex = t->partition;
 }
 
-static void send_one(const struct admin *a, const struct group_change *c, Request *r, const GPtrArray *names,
+static void send_to_coordinator(const struct admin *a, const struct group_change *c, Request *r, const GPtrArray *names,
         const char *denied, struct plan *plan)
 {
     const struct error_advice advice[] = {{KERR_UNKNOWN_MEMBER_ID, ACTIVE_GROUP_ADVICE},
@@ -272,8 +270,8 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
         t->offset >= 0 ? add_commit(commit, t) : add_deletion(deletion, t);
         g_ptr_array_add(t->offset >= 0 ? committed : deleted, (char *)target_name(c->query, t));
     }
-    send_one(a, c, commit, committed, "this user needs the Read permission on the group", plan);
-    send_one(a, c, deletion, deleted, "this user needs the Delete permission on the group", plan);
+    send_to_coordinator(a, c, commit, committed, "this user needs the Read permission on the group", plan);
+    send_to_coordinator(a, c, deletion, deleted, "this user needs the Delete permission on the group", plan);
     /* Before Kafka 4, deleting a group's last offset also deletes the group. */
     if ((c->group->is_new || deleted->len > 0) && plan->record->applied)
         forget_group(a->readers, c->name);
