@@ -15,7 +15,7 @@ struct staging {
     GHashTable *sizes;       /* struct partition_info -> GArray of struct staged_size */
 };
 
-static const char *name_of(enum staged_kind kind)
+static const char *name_of_kind(enum staged_kind kind)
 {
     static const char *const names[] = {[STAGED_OFFSETS] = "offsets", [STAGED_SIZES] = "sizes"};
     return names[kind];
@@ -26,7 +26,7 @@ static const char *name_of(enum staged_kind kind)
 static void refuse_adopted(const struct staging *s, const char *topic, const struct partition_info *p)
 {
     query_fail(s->query, EPERM, "%s-%d may hold adopted messages, so its %s cannot be staged", topic, p->id,
-            name_of(s->kind));
+            name_of_kind(s->kind));
 }
 
 static void stage_offsets(struct staging *s, const struct staged_line *line, struct partition_info *p)
@@ -154,8 +154,8 @@ static void stage_lines(struct staging *s, const staged_lines *lines)
 
 /* ---- the steps ---- */
 
-/* The file shows whole seconds, so a time that is written back keeps its milliseconds. A line that changes anything
- * also removes the STAGED_CLONED mark, and its time then counts as the time of every message. */
+/* Keeps the old milliseconds of a time that is written back, because the file shows only whole seconds. A line that
+ * changes anything also removes the STAGED_CLONED mark, and its time then counts as the time of every message. */
 static void put_offsets(
         struct mirror *tree, const char *topic, int32_t partition, struct staged_offsets now, struct plan *plan)
 {
@@ -175,7 +175,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     struct staging *s = state;
     staged_lines lines;
     char *why = NULL;
-    if (staging_refuses_live(a, name_of(s->kind), STAGING_CLONE_ADVICE, plan))
+    if (staging_refuses_live(a, name_of_kind(s->kind), STAGING_CLONE_ADVICE, plan))
         return;
     if (!staged_lines_parse(s->query->memory, s->kind, s->text, &lines, &why)) {
         plan_refuse_with(plan, EINVAL, why);
@@ -209,7 +209,7 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     WIRE_FOREACH (t, s->inventory.topics)
         review_bind_topic(a, t->name);
     review_bind(a->write->review, "the lines", "%s", s->text);
-    review_change(a->write->review, "stages the %s of %u partition%s", name_of(s->kind), n, n == 1 ? "" : "s");
+    review_change(a->write->review, "stages the %s of %u partition%s", name_of_kind(s->kind), n, n == 1 ? "" : "s");
 }
 
 static void run(const struct admin *a, struct staging s, struct plan *ret)

@@ -14,11 +14,9 @@ struct staging {
     GHashTable *lines; /* struct disk_info -> the last struct disk_line that names it */
 };
 
-/* ---- which log dirs a line names ---- */
-
 /* Returns the path as parse_disk() would read it from the table: encoded, and with single spaces. The caller frees
  * it. */
-static char *as_in_a_line(const char *path)
+static char *path_as_parsed(const char *path)
 {
     GString *text = g_string_new(NULL);
     append_encoded(text, path, "");
@@ -31,14 +29,14 @@ static char *as_in_a_line(const char *path)
  * directory. */
 static bool has_path(const struct disk_info *d, const char *written)
 {
-    g_autofree char *shown = as_in_a_line(d->path);
+    g_autofree char *shown = path_as_parsed(d->path);
     g_autofree char *actual = g_canonicalize_filename(shown, "/"), *wanted = g_canonicalize_filename(written, "/");
     if (*written == '/')
         return strcmp(actual, wanted) == 0;
     return g_str_has_suffix(actual, wanted);
 }
 
-static bool select_of_broker(struct staging *s, const struct disk_line *line, const struct broker_info *b)
+static bool select_log_dirs_of_broker(struct staging *s, const struct disk_line *line, const struct broker_info *b)
 {
     bool found = false;
     WIRE_FOREACH (d, b->disks) {
@@ -53,7 +51,8 @@ static bool select_of_broker(struct staging *s, const struct disk_line *line, co
     return found;
 }
 
-/* `brokers` also has the stopped brokers without replicas, which the inventory lacks. */
+/* Adds the log dirs that the line names to `s->lines`. `brokers` also has the stopped brokers without replicas, which
+ * the inventory lacks. */
 static void select_log_dirs(
         struct staging *s, const struct broker_ids *brokers, const struct disk_line *line, struct plan *plan)
 {
@@ -67,7 +66,7 @@ static void select_log_dirs(
         if (!names_all && id != line->broker)
             continue;
         if (b && b->responds)
-            found |= select_of_broker(s, line, b);
+            found |= select_log_dirs_of_broker(s, line, b);
         else if (names_all)
             plan_warn(plan, "broker %d is not running, so its disk was not staged", id);
         else
@@ -82,8 +81,6 @@ static void select_log_dirs(
                 "%s has no log dir \"%s\". Leave out PATH to stage all log dirs; a size has no unit and no spaces",
                 names_all ? "the cluster" : query_format(q, "broker %d", line->broker), text_clip(line->path));
 }
-
-/* ---- the steps ---- */
 
 /* Stores the space used by files other than logs, instead of the free space. So the free space follows when logs are
  * added or removed later. */

@@ -14,10 +14,8 @@ struct staging {
     const char *text;
     struct query *query;
     struct member_lines lines;
-    group_members changed; /* with numbers in place of ALL_PARTITIONS */
+    group_members changed; /* the members to store, with numbers in place of ALL_PARTITIONS */
 };
-
-/* ---- one member ---- */
 
 /* Returns the member's line in the `members` file, in the query's memory. */
 static const char *line_of(struct query *q, struct group_member *m)
@@ -29,7 +27,7 @@ static const char *line_of(struct query *q, struct group_member *m)
 
 /* Adds the partitions that `p` names, which must exist. A typo would otherwise stage a member that consumes nothing,
  * and a test that relies on that member would prove nothing. */
-static void add_existing(struct query *q, const struct group_partition *p, group_partitions *list)
+static void add_existing_partitions(struct query *q, const struct group_partition *p, group_partitions *list)
 {
     g_autoptr(TopicAssignment) t = topic_assignment_read(q->tree, p->topic, NULL);
     if (!lookup_topic_exists(q->tree, p->topic))
@@ -50,7 +48,7 @@ static void add_change(struct staging *s, const struct group_member *m)
     struct group_member *changed = wire_add(s->query->memory, s->changed);
     *changed = (struct group_member){.id = m->id, .client = m->client, .host = m->host};
     WIRE_FOREACH (p, m->assigned)
-        add_existing(s->query, p, &changed->assigned);
+        add_existing_partitions(s->query, p, &changed->assigned);
 }
 
 /* Skips unchanged lines, so that the file can be written back even after one of its topics has been deleted. */
@@ -65,8 +63,6 @@ static void find_changes(struct staging *s, const struct group *g)
             add_change(s, m);
     }
 }
-
-/* ---- the steps ---- */
 
 static void prepare(const struct admin *a, void *state, struct plan *plan)
 {

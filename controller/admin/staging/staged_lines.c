@@ -112,7 +112,7 @@ static guint count_fields(const char *const *field, guint n)
     return used;
 }
 
-/* The files print `-` for an empty text, and percent-encode what would shift their columns. */
+/* Decodes a text field. The files of `.state` print `-` for an empty text, and percent-encode the separators. */
 static bool parse_text(struct arena *memory, const char *field, const char *name, const char **ret, char **ret_why)
 {
     g_autofree char *text = is_unknown(field) ? g_strdup("") : decode_percent(field);
@@ -123,7 +123,7 @@ static bool parse_text(struct arena *memory, const char *field, const char *name
     return true;
 }
 
-/* The path is the last field, and may have spaces. */
+/* Joins the remaining fields, because a path may have spaces. Returns NULL if the line has no path, or `-`. */
 static const char *join_path(struct arena *memory, const char *const *field, guint n)
 {
     g_autoptr(GString) path = g_string_new(NULL);
@@ -165,7 +165,7 @@ bool disk_lines_parse(struct arena *memory, const char *text, disk_lines *ret, c
 
 /* ---- members ---- */
 
-static bool parse_assigned(struct arena *memory, char *name, group_partitions *list, char **ret_why)
+static bool parse_assigned_partition(struct arena *memory, char *name, group_partitions *list, char **ret_why)
 {
     char *dash = strrchr(name, '-');
     const char *topic;
@@ -179,7 +179,7 @@ static bool parse_assigned(struct arena *memory, char *name, group_partitions *l
     return true;
 }
 
-/* People also type a space after each comma, or instead of it, and spreadsheets put the list in quotes. */
+/* Partitions may be separated by commas, spaces or both. Quotes are ignored, because spreadsheets add them. */
 static bool parse_assignment(
         struct arena *memory, const char *const *field, guint n, group_partitions *ret, char **ret_why)
 {
@@ -188,7 +188,7 @@ static bool parse_assignment(
     for (guint k = 0; k < n; k++) {
         g_auto(GStrv) names = g_strsplit_set(field[k], ",\"", -1);
         for (char **name = names; *name; name++)
-            if (**name && !parse_assigned(memory, *name, ret, ret_why))
+            if (**name && !parse_assigned_partition(memory, *name, ret, ret_why))
                 return false;
     }
     return true;

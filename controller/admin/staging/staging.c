@@ -18,7 +18,7 @@ static void validate(const struct admin *a, void *state, struct plan *plan)
         plan->type = PLAN_NOTHING;
 }
 
-/* Staged values are not undone. They set up a rehearsal, in which the undo script itself may be tried. */
+/* Staged values are not undone, because they set up a rehearsal in which the user may want to run the undo script. */
 static void undo(const struct admin *a, void *state, struct plan *plan)
 {
     undo_nothing(plan, "staged values stay");
