@@ -40,7 +40,7 @@ static bool is_changed(const struct judgement *j, const char *key)
 }
 
 /* Returns whether the write changes this topic key or, for a broker, one of the key's broker-level synonyms. */
-static bool concerns(const struct judgement *j, const struct protected_key *k)
+static bool changes_protected_key(const struct judgement *j, const struct protected_key *k)
 {
     const struct config_entity *e = &j->update->entity;
     const struct config_synonym *s = config_def_find(config_release(&e->dialect)->topic, k->name)->synonyms;
@@ -123,7 +123,7 @@ static void add_harmed_by_broker(struct judgement *j, const bool *concerned)
         query_reread(j->admin->write->query, "/config/topics", &j->usage.hidden);
     g_autoptr(GPtrArray) topics = mirror_children(j->admin->mirror, "/brokers/topics") ?: g_ptr_array_new();
     g_ptr_array_sort(topics, text_compare);
-    /* The unknown defaults of a broker that is down can be worse too. */
+    /* The overrides are also read if a broker is down, because its defaults are unknown and may get worse. */
     g_autoptr(GArray) down = brokers_down(j->admin->write->query);
     if (j->usage.find_hidden || down->len > 0)
         effective_reread(j->effective, topics, (const char *const *)keys->pdata);
@@ -138,14 +138,14 @@ static void find_harmed(struct judgement *j)
     const struct config_entity *e = &j->update->entity;
     bool concerned[N_PROTECTED_KEYS], any = false;
     for (size_t k = 0; k < N_PROTECTED_KEYS; k++) {
-        concerned[k] = concerns(j, &protected_keys[k]);
+        concerned[k] = changes_protected_key(j, &protected_keys[k]);
         any |= concerned[k];
     }
     if (any && e->kind == ENTITY_BROKER)
         add_harmed_by_broker(j, concerned);
     else if (any)
         add_if_harmed(j, e->name, concerned);
-    /* An empty topic is no reason to hold the write, so only CONFIRM_ALL shows its groups. */
+    /* With CONFIRM_ALL, the groups of empty topics are read too. No other mode holds a write for an empty topic. */
     for (guint i = 0; j->admin->write->review->mode == CONFIRM_ALL && i < j->harms->len; i++)
         if (g_array_index(j->harms, struct harm, i).expires)
             j->usage.detail = USAGE_GROUPS;
@@ -165,7 +165,8 @@ static void free_text(void *text)
     g_string_free(text, TRUE);
 }
 
-/* A topic that is being deleted is not bound, because an earlier write of the same confirmation may be deleting it. */
+/* Returns whether the topic is marked for deletion or gone. The review of a broker's config binds no facts about such a
+ * topic, because an earlier write of the same confirmation may be deleting it. */
 static bool is_being_deleted(struct mirror *m, const char *topic)
 {
     return lookup_topic_is_marked(m, topic) || !lookup_topic_exists(m, topic);
@@ -173,7 +174,7 @@ static bool is_being_deleted(struct mirror *m, const char *topic)
 
 /* Adds each value that gets worse to the review once, with the topics that it affects. For a topic's config, it removes
  * these keys from `j->changed`, so that tell_keys() does not repeat them. */
-static void tell_shifts(struct judgement *j)
+static void tell_worse_values(struct judgement *j)
 {
     bool of_topic = j->update->entity.kind == ENTITY_TOPIC;
     g_autoptr(GHashTable) topics = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, free_text);
@@ -227,7 +228,7 @@ static char *expiry_period_text(const struct usage *u)
     return g_strconcat(" now", growth, NULL);
 }
 
-/* The count of expiring messages covers only the next minutes, so this says when the last one follows. */
+/* Says when the last message expires, because the count of expiring messages covers only the next minutes. */
 static void tell_last_expiry(const struct judgement *j)
 {
     int64_t now_ms = wall_time_ms(), last_ms = -1;
@@ -255,7 +256,7 @@ static void tell_last_expiry(const struct judgement *j)
 }
 
 /* Names the groups of the topics that have messages, and of the empty ones whose next messages would expire. */
-static void tell_users(const struct judgement *j)
+static void tell_groups(const struct judgement *j)
 {
     struct review *r = j->admin->write->review;
     g_autoptr(GHashTable) readers = g_hash_table_new(g_str_hash, g_str_equal);
@@ -320,7 +321,7 @@ static void tell_messages(const struct judgement *j)
     if (compacts)
         review_result(r, "producers that send no key will fail");
     tell_last_expiry(j);
-    tell_users(j);
+    tell_groups(j);
     if (ages_unknown)
         review_change(r, CLONE_TIMES ", so the real cluster may count fewer");
     if (any && effective_unknown(j->effective)) {
@@ -331,7 +332,8 @@ static void tell_messages(const struct judgement *j)
         usage_explain(&j->usage, r);
 }
 
-/* Reading a topic's default takes requests, so it is read only for a preview that the user will see. */
+/* Formats a value for the preview. For NULL, it returns the topic's default or "unset". Reading the default takes
+ * requests, so it is read only for a preview that the user will see. */
 static char *value_text(const struct judgement *j, const char *key, const char *value)
 {
     const struct config_entity *e = &j->update->entity;
@@ -396,18 +398,18 @@ void config_expect_review(const struct admin *a, const struct entity_update *u)
     end_judgement(&j);
 }
 
-static void judge(const struct admin *a, const struct entity_update *u, GHashTable *after)
+static void review_changes(const struct admin *a, const struct entity_update *u, GHashTable *after)
 {
     struct judgement j = begin_judgement(a, u, after);
     usage_read_for_review(a, &j.usage);
     if (u->entity.kind == ENTITY_TOPIC) {
-        tell_shifts(&j);
+        tell_worse_values(&j);
         tell_keys(&j);
         tell_messages(&j);
     } else { /* The totals come before the topics, which can be thousands. */
         tell_keys(&j);
         tell_messages(&j);
-        tell_shifts(&j);
+        tell_worse_values(&j);
     }
     if (j.usage.hidden) {
         review_loss(a->write->review, "other topics may lose messages too: %s", j.usage.hidden);
@@ -438,7 +440,7 @@ static void copy_pair(void *key, void *value, void *pairs)
     g_hash_table_replace(pairs, key, value);
 }
 
-static GHashTable *both_sides(const struct entity_update *u)
+static GHashTable *pairs_without_removals(const struct entity_update *u)
 {
     GHashTable *pairs = g_hash_table_new(g_str_hash, g_str_equal);
     g_hash_table_foreach(u->before, copy_pair, pairs);
@@ -454,7 +456,7 @@ static bool is_held_without_removals(const struct admin *a, const struct entity_
     struct review *real = a->write->review;
     review_init(&trial, real->mode);
     a->write->review = &trial;
-    judge(a, u, without_removals);
+    review_changes(a, u, without_removals);
     a->write->review = real;
     return review_holds(&trial, /* refused= */ false);
 }
@@ -479,7 +481,8 @@ static void tell_result(const struct entity_update *u, struct review *r)
         review_result(r, "afterwards the file has %u key%s: %s", keys->len, keys->len == 1 ? "" : "s", text->str);
 }
 
-/* A loop over all users also reaches the default, which applies to everyone. So does a broker's config. */
+/* Returns whether the config is a broker's or a default, and so applies to everyone. With -i, such a write always gets
+ * its own prompt, because a loop over all users also reaches the default. */
 static bool has_wide_effect(const struct config_entity *e)
 {
     return e->kind == ENTITY_BROKER || g_strcmp0(e->name, ENTITY_DEFAULT) == 0 ||
@@ -490,7 +493,7 @@ void config_review(const struct admin *a, void *state, struct plan *plan)
 {
     const struct entity_update *u = state;
     const struct alter_config *op = u->op;
-    g_autoptr(GHashTable) all = both_sides(u);
+    g_autoptr(GHashTable) all = pairs_without_removals(u);
     g_autoptr(GPtrArray) keys = text_sorted_keys(all);
     bool may_be_partial = op->validate_only && g_hash_table_size(all) > g_hash_table_size(u->after);
     if (may_be_partial && !a->write->review->takes && !is_held_without_removals(a, u, all))
@@ -512,7 +515,7 @@ void config_review(const struct admin *a, void *state, struct plan *plan)
         review_change(a->write->review, "%s %s", op->scope == SCOPE_NODE ? "removes" : "creates", u->path + 1);
         review_bind(a->write->review, u->path + 1, "%d", op->scope == SCOPE_NODE);
     }
-    judge(a, u, u->after);
+    review_changes(a, u, u->after);
     if (u->entity.kind == ENTITY_TOPIC)
         review_internal_topic(a->write->review, u->entity.name);
     a->write->review->always_asks |= has_wide_effect(&u->entity);

@@ -52,7 +52,7 @@ static void require_same_fallback(GString *condition, struct mirror *m, const st
 }
 
 /* Returns why no `key=value` line can restore the old value, or NULL if one can. */
-static const char *why_impossible(const struct entity_update *u, const char *key, const char *old)
+static const char *why_not_restorable(const struct entity_update *u, const char *key, const char *old)
 {
     g_autofree char *encoded = config_encoded_path(&u->entity.dialect, u->path),
                     *trimmed = old ? g_strstrip(g_strdup(old)) : NULL;
@@ -97,7 +97,7 @@ static void restore_key(
         const struct admin *a, const struct entity_update *u, const char *key, const char *old, struct plan *plan)
 {
     const char *now = g_hash_table_lookup(u->after, key);
-    const char *impossible = why_impossible(u, key, old);
+    const char *impossible = why_not_restorable(u, key, old);
     if (impossible) {
         undo_comment(plan, NULL, "the old value of %s %s", text_clip(key), impossible);
         return;
@@ -126,7 +126,8 @@ static void restore_key(
 
 /* ---- consecutive writes of one key ---- */
 
-/* Brokers print a value in their own form, and hide a secret. So the digest has that form, and no secret. */
+/* Returns a digest of the config and of the topic's identity. The digest must stay the same when brokers describe the
+ * config, so it has each value in the form that they print, and no secret. */
 static char *state_digest(const struct admin *a, const struct entity_update *u, GHashTable *config)
 {
     struct zstat stat = {0};
@@ -148,7 +149,7 @@ static char *state_digest(const struct admin *a, const struct entity_update *u, 
 }
 
 /* Returns the script's lines that restore `first`, the value before the first of several writes. */
-static char *merged_lines(const struct admin *a, const struct entity_update *u, const char *key, const char *first)
+static char *merged_undo_lines(const struct admin *a, const struct entity_update *u, const char *key, const char *first)
 {
     __attribute__((cleanup(record_forget_undo))) struct record record = {0};
     struct plan scratch = {.record = &record};
@@ -172,7 +173,7 @@ static void undo_key(const struct admin *a, const struct entity_update *u, const
     bool may_merge = !is_throttle(key) && !protected_is_secret(&u->entity, key);
     bool merges =
             may_merge && undo_script_find_step(a->undo, u->path, key, state, u->entity.kind == ENTITY_BROKER, &first);
-    g_autofree char *merged = merges ? merged_lines(a, u, key, first) : NULL;
+    g_autofree char *merged = merges ? merged_undo_lines(a, u, key, first) : NULL;
     const struct key_step step = {merges ? first : (char *)old, merges ? merged : own.steps, merges};
     undo_add(plan, own.command, step.lines);
     if (may_merge)
@@ -181,7 +182,7 @@ static void undo_key(const struct admin *a, const struct entity_update *u, const
 
 /* ---- all keys ---- */
 
-static void set_from(GHashTable *state, GHashTable *source, const char *key)
+static void copy_key(GHashTable *state, GHashTable *source, const char *key)
 {
     const char *value = g_hash_table_lookup(source, key);
     if (value)
@@ -195,10 +196,10 @@ static void set_from(GHashTable *state, GHashTable *source, const char *key)
 static guint restore_next(const struct entity_update *u, const GPtrArray *keys, GHashTable *state)
 {
     for (guint i = 0;; i++) {
-        set_from(state, u->before, keys->pdata[i]);
+        copy_key(state, u->before, keys->pdata[i]);
         if (i + 1 == keys->len || u->entity.kind != ENTITY_TOPIC || !requirements_of_topic(state))
             return i;
-        set_from(state, u->after, keys->pdata[i]);
+        copy_key(state, u->after, keys->pdata[i]);
     }
 }
 
@@ -221,7 +222,8 @@ static bool undo_as_document(const struct entity_update *u, const GPtrArray *cha
     return true;
 }
 
-/* Another spelling of a value is no change. It still needs a step if an older step looks for the old spelling. */
+/* Returns the keys whose values have changed. A value that is only spelled differently counts only if the condition of
+ * an older step in the undo script tests for the old spelling. */
 static GPtrArray *keys_to_restore(const struct admin *a, const struct entity_update *u)
 {
     GPtrArray *keys = config_changed_keys(u->before, u->after);

@@ -7,7 +7,7 @@
 #include "controller/moves/throttle_ledger.h"
 #include "fs/base/text.h"
 
-/* An appended line with an empty value would remove the key. */
+/* Returns whether a warning can offer a `key=value` line for this value. An empty value would remove the key. */
 static bool can_print_line(const struct config_entity *e, const char *key, const char *value)
 {
     if (!value)
@@ -30,8 +30,6 @@ void config_warn_of_reverts(const struct admin *a, const struct entity_update *u
     }
 }
 
-/* ---- throttles ---- */
-
 /* In ZooKeeper mode, a move that was requested from the controller shows only in the topic's assignment. */
 static bool is_moving(struct mirror *m, const char *topic, const struct bytes *listing)
 {
@@ -51,7 +49,7 @@ static bool lists_replicas(const char *value)
     return value && value[strspn(value, " ,")] != '\0';
 }
 
-static void warn_of_dropped_lists(const struct admin *a, const struct entity_update *u, struct plan *plan)
+static void warn_of_dropped_throttle(const struct admin *a, const struct entity_update *u, struct plan *plan)
 {
     g_autoptr(GString) keys = g_string_new(NULL), commands = g_string_new(NULL);
     for (const char *const *key = throttle_list_keys; *key; key++) {
@@ -95,9 +93,9 @@ void config_warn_of_throttles(const struct admin *a, const struct entity_update 
 {
     if (!a->write->request) /* A client of the hosted brokers gets no warnings. */
         return;
-    /* The lines of an incomplete file count only if the write can be held. */
+    /* An incomplete file (validate_only) is checked only if it can be held, since it then becomes the whole value. */
     if (u->entity.kind == ENTITY_TOPIC && (!u->op->validate_only || a->write->review))
-        warn_of_dropped_lists(a, u, plan);
+        warn_of_dropped_throttle(a, u, plan);
     else if (u->entity.kind == ENTITY_BROKER)
         warn_of_zero_rates(u, plan);
 }

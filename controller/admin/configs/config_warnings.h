@@ -2,7 +2,7 @@
 /* Warns of the side effects of a valid config write. */
 #include "controller/admin/configs/configs.h"
 
-/* Warns of each change of another client that a replacement of the file takes back. */
+/* Warns of each key for which a replacement of the whole file reverts another client's change. */
 void config_warn_of_reverts(const struct admin *a, const struct entity_update *u, struct plan *plan);
-/* Warns if the write takes the throttle from a move, or sets a rate of 0. It blocks on a polled cluster. */
+/* Warns if the write removes the throttle of a moving topic, or sets a rate of 0. It blocks on a polled cluster. */
 void config_warn_of_throttles(const struct admin *a, const struct entity_update *u, struct plan *plan);

@@ -6,7 +6,7 @@
 
 /* Formats `n` in the unit that the key's suffix implies, since Kafka's definitions have no units. Returns NULL if the
  * key has no unit. */
-static char *in_unit(const char *key, int64_t n)
+static char *format_in_unit(const char *key, int64_t n)
 {
     static const struct {
         const char *suffix;
@@ -32,7 +32,7 @@ char *config_value_words(const char *key, const char *value, bool is_default)
     int64_t n = 0;
     /* Zero, negative numbers and INT64_MAX mean "off" or "no limit". */
     if (java_parse_long(number, &n) && n > 0 && n < INT64_MAX)
-        note = in_unit(key, n);
+        note = format_in_unit(key, n);
     if (note)
         return g_strdup_printf("%s (%s%s)", shown, note, is_default ? ", default" : "");
     return g_strconcat(shown, is_default ? " (default)" : "", NULL);

@@ -15,7 +15,7 @@ struct entity_update {
      * key. */
     bool described;
     bool is_accepted; /* live brokers have validated `after` already */
-    bool is_part;     /* it comes from a document of many topics, and not from a write to its own file */
+    bool is_part;     /* the change comes from a document of many topics, and not from a write to its own file */
 };
 void entity_update_clear(struct entity_update *u);
 
@@ -31,7 +31,7 @@ bool config_is_shown(const struct admin *a, const struct entity_update *u, GHash
 /* ---- config_review.c ---- */
 
 operation_step config_review;
-/* Calls usage_expect() for what that step will read. */
+/* Announces the topics whose usage config_review() will read, so that one read serves many topics (usage.h). */
 void config_expect_review(const struct admin *a, const struct entity_update *u);
 
 /* ---- config_undo.c ---- */

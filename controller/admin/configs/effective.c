@@ -30,7 +30,7 @@ struct effective {
     const struct config_entity *changed;
     GHashTable *after;
     GHashTable *topics;    /* name -> struct topic */
-    GHashTable *overrides; /* query_reread_overrides() */
+    GHashTable *overrides; /* topic -> its overrides; NULL without effective_reread() */
     GHashTable *inherited; /* "BROKER KEY" or "TOPIC/KEY" -> struct inherited */
     GHashTable *silent;    /* broker -> why it did not answer; it is not asked again */
     bool has_defaults;     /* the tree's broker settings have been read again */
@@ -178,7 +178,7 @@ static const struct inherited *read_of_topic(struct effective *e, const char *ke
 
 /* Returns the broker's default. If brokers never report the key, the description of the topic `t` (may be NULL) is used
  * instead. That shows only one broker's value, so it is not used for a broker that is merely down. */
-static const struct inherited *read_once(struct effective *e, const char *key, int32_t broker, struct topic *t)
+static const struct inherited *read_default(struct effective *e, const char *key, int32_t broker, struct topic *t)
 {
     const struct inherited *i = read_of_broker(e, key, broker);
     bool changes_brokers = e->changed && e->changed->kind == ENTITY_BROKER;
@@ -188,7 +188,7 @@ static const struct inherited *read_once(struct effective *e, const char *key, i
 
 static const struct inherited *find_inherited(struct effective *e, const char *key, int32_t broker, struct topic *t)
 {
-    const struct inherited *i = read_once(e, key, broker, t);
+    const struct inherited *i = read_default(e, key, broker, t);
     if (!i->stored || !i->then)
         note_unknown(e, i->why);
     return i;
@@ -240,28 +240,27 @@ static struct topic *find_topic(struct effective *e, const char *name)
     return t;
 }
 
-static struct shift judge(const struct effective *e, const struct protected_key *k, struct shift s)
+static struct shift mark_if_worse(const struct effective *e, const struct protected_key *k, struct shift s)
 {
     s.worse = protected_is_worse(&e->admin->dialect, k, s.now, s.then);
     return s;
 }
 
-/* Returns the worst change on any of `brokers`. `now` and `then` are the topic's overrides, or NULL. `t` may be
- * NULL. */
-static struct shift shift_on(struct effective *e, const struct protected_key *k, struct topic *t, const GArray *brokers,
-        const char *now, const char *then)
+/* Returns the worst change on `brokers`. `now` and `then` are the topic's overrides, or NULL. `t` may be NULL. */
+static struct shift worst_shift(struct effective *e, const struct protected_key *k, struct topic *t,
+        const GArray *brokers, const char *now, const char *then)
 {
     const struct shift own = {.now = now, .then = then, .now_inherited = !now, .then_inherited = !then};
     bool by_broker = e->changed->kind == ENTITY_BROKER;
     if (!by_broker && !now && !then)
         return own;
     if (now && then)
-        return strcmp(now, then) == 0 ? own : judge(e, k, own);
+        return strcmp(now, then) == 0 ? own : mark_if_worse(e, k, own);
     if (then && !protected_is_worse(&e->admin->dialect, k, NULL, then)) /* no broker needs to be asked */
         return own;
     if (brokers->len == 0) {
         note_unknown(e, "no broker is registered");
-        return judge(e, k, own);
+        return mark_if_worse(e, k, own);
     }
     struct shift worst = own, rise = {0};
     bool falls = false;
@@ -273,7 +272,7 @@ static struct shift shift_on(struct effective *e, const struct protected_key *k,
             struct shift s = own;
             s.now = now ? now : values[v];
             s.then = then ? then : by_broker ? i->then : values[v];
-            s = judge(e, k, s);
+            s = mark_if_worse(e, k, s);
             falls |= s.worse && s.now && s.then;
             if (s.now && s.then && protected_is_worse(&e->admin->dialect, k, s.then, s.now))
                 rise = s;
@@ -282,7 +281,8 @@ static struct shift shift_on(struct effective *e, const struct protected_key *k,
                 worst = s;
         }
     }
-    /* People raise the minimum for safety, so a broker that is down must not make that look like a loss. */
+    /* If min.insync.replicas rises on some broker and is known to fall on none, the rise is returned. People raise it
+     * for safety, so the unknown value of a broker that is down must not make that look like a loss. */
     bool raises_minimum = rise.then && !falls && strcmp(k->name, MIN_ISR) == 0;
     return raises_minimum ? rise : worst;
 }
@@ -296,7 +296,7 @@ static struct shift unclean_shift(
         e->deciding = unclean_deciding_brokers(e->admin->write->query);
     g_autoptr(GArray) brokers = g_array_copy(t->hosts);
     g_array_append_vals(brokers, e->deciding->data, e->deciding->len);
-    struct shift s = shift_on(e, k, t, brokers, now, then);
+    struct shift s = worst_shift(e, k, t, brokers, now, then);
     bool turns_off = then && !protected_is_worse(&e->admin->dialect, k, NULL, then);
     if (s.worse || turns_off || e->changed->kind != ENTITY_TOPIC)
         return s;
@@ -306,7 +306,7 @@ static struct shift unclean_shift(
         s.then = "true";
     if (!now && !inherited.on && !inherited.unknown)
         s.now = "false";
-    return judge(e, k, s);
+    return mark_if_worse(e, k, s);
 }
 
 struct shift effective_shift(struct effective *e, const char *topic, const struct protected_key *k)
@@ -316,13 +316,13 @@ struct shift effective_shift(struct effective *e, const char *topic, const struc
     const char *then = t->after ? g_hash_table_lookup(t->after, k->name) : NULL;
     if (strcmp(k->name, UNCLEAN) == 0 && !(now && then))
         return unclean_shift(e, k, t, now, then);
-    return shift_on(e, k, t, t->hosts, now, then);
+    return worst_shift(e, k, t, t->hosts, now, then);
 }
 
 struct shift effective_default_shift(struct effective *e, const struct protected_key *k)
 {
     g_autoptr(GArray) brokers = lookup_brokers(e->admin->mirror);
-    return shift_on(e, k, NULL, brokers, NULL, NULL);
+    return worst_shift(e, k, NULL, brokers, NULL, NULL);
 }
 
 GPtrArray *effective_values(struct effective *e, const char *topic, const char *key)
@@ -356,7 +356,7 @@ const char *effective_default(struct effective *e, const char *topic, const char
             g_array_append_val(running, g_array_index(hosts, int32_t, b));
     ask_brokers(e, key, running);
     for (guint b = 0; b < running->len; b++) {
-        const char *own = read_once(e, key, g_array_index(running, int32_t, b), t)->running;
+        const char *own = read_default(e, key, g_array_index(running, int32_t, b), t)->running;
         if (!own || (value && strcmp(own, value) != 0))
             return NULL;
         value = own;

@@ -18,7 +18,7 @@ static GHashTable *stored_pairs(const struct admin *a, const char *type, const c
     return config_pairs(data);
 }
 
-/* ZkAdminManager.alterClientQuotas */
+/* Refuses a negative quota, as Kafka's ZkAdminManager.alterClientQuotas does. */
 static int check_quotas(const struct entity_update *u, char **ret_why)
 {
     g_autoptr(GPtrArray) keys = config_changed_keys(u->before, u->after);
@@ -32,7 +32,7 @@ static int check_quotas(const struct entity_update *u, char **ret_why)
     return 0;
 }
 
-/* ---- topics: LogConfig.validate ---- */
+/* ---- topics, as in Kafka's LogConfig.validate ---- */
 
 /* A clone may lack the brokers' properties, so an existing topic with Tiered Storage also shows that it is enabled. */
 static bool has_tiered_storage(const struct admin *a, int32_t broker)
@@ -67,7 +67,7 @@ static char *broker_value(const struct admin *a, int32_t broker, const struct co
     return g_strdup(def->value);
 }
 
-/* requirements_of_topic(), with the broker's values for the keys that the topic does not set. */
+/* Returns why the topic's keys conflict, or NULL. The broker supplies the values that the topic does not set. */
 static const char *why_conflicting(const struct admin *a, int32_t broker, GHashTable *config)
 {
     static const char *const keys[] = {"min.compaction.lag.ms", "max.compaction.lag.ms", "cleanup.policy",

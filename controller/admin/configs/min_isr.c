@@ -20,8 +20,8 @@ static bool changes_min_isr(const struct entity_update *u)
     return !min_isr_is_repeated(u);
 }
 
-/* Brokers list only the features that are enabled. */
-static bool keeps_eligible_leaders(struct mirror *m)
+/* Finding the feature's name is enough, because brokers list only the features that are enabled. */
+static bool has_eligible_leaders_feature(struct mirror *m)
 {
     g_autoptr(Bytes) features = lookup_data(m, "/feature");
     return features && strstr(features->data, "\"eligible.leader.replicas.version\"");
@@ -48,7 +48,7 @@ static GPtrArray *find_offline(struct mirror *m, const struct config_entity *e, 
     return names;
 }
 
-static bool may_hide_offline(const struct admin *a)
+static bool may_hide_offline_partitions(const struct admin *a)
 {
     g_autoptr(GPtrArray) all = mirror_children(a->mirror, "/kraft/brokers");
     g_autoptr(GArray) running = lookup_brokers(a->mirror);
@@ -59,7 +59,7 @@ static bool may_hide_offline(const struct admin *a)
     return !request_wait(probe) || access_probe_refused(probe->response);
 }
 
-static void tell(const struct admin *a, const char *partitions, struct plan *plan)
+static void warn_of_cleared_leaders(const struct admin *a, const char *partitions, struct plan *plan)
 {
     g_autofree char *text =
             g_strdup_printf("a change of " MIN_ISR " clears the eligible leader replicas of %s. Such a partition "
@@ -70,7 +70,7 @@ static void tell(const struct admin *a, const char *partitions, struct plan *pla
         review_loss(a->write->review, "%s", text);
 }
 
-static void tell_partitions(const struct admin *a, const GPtrArray *names, struct plan *plan)
+static void warn_of_partitions(const struct admin *a, const GPtrArray *names, struct plan *plan)
 {
     g_autofree char *list = review_partitions(names, REVIEW_MAX_PARTITIONS);
     g_autofree char *text = g_strdup_printf("the offline partition%s %s", names->len == 1 ? "" : "s", list);
@@ -78,13 +78,13 @@ static void tell_partitions(const struct admin *a, const GPtrArray *names, struc
         g_autofree char *term = g_strdup_printf("whether %s is offline", (char *)names->pdata[i]);
         review_bind(a->write->review, term, "yes");
     }
-    tell(a, text, plan);
+    warn_of_cleared_leaders(a, text, plan);
 }
 
-static void tell_unknown(const struct admin *a, const char *why, struct plan *plan)
+static void warn_of_unknown_partitions(const struct admin *a, const char *why, struct plan *plan)
 {
     g_autofree char *text = g_strdup_printf("any offline partition, and not all are known (%s)", why);
-    tell(a, text, plan);
+    warn_of_cleared_leaders(a, text, plan);
     if (a->write->review) {
         review_bind(a->write->review, "whether all offline partitions are known", "no");
         review_doubt(a->write->review, why);
@@ -94,7 +94,7 @@ static void tell_unknown(const struct admin *a, const char *why, struct plan *pl
 static void check_offline(const struct admin *a, const struct entity_update *u, struct plan *plan)
 {
     bool of_topic = u->entity.kind == ENTITY_TOPIC;
-    if (!keeps_eligible_leaders(a->mirror))
+    if (!has_eligible_leaders_feature(a->mirror))
         return;
     /* The topic has just been read with its config, so its offline partitions are known. The eligible leaders need a
      * read of all topics, which is skipped if none is offline. */
@@ -103,12 +103,12 @@ static void check_offline(const struct admin *a, const struct entity_update *u, 
     if (offline && offline->len == 0)
         return;
     if (query_reread(a->write->query, "/brokers/topics", &why) != 0)
-        tell_unknown(a, why, plan);
-    else if (!of_topic && may_hide_offline(a))
-        tell_unknown(a, "a broker is down, and topics may be hidden from this user", plan);
+        warn_of_unknown_partitions(a, why, plan);
+    else if (!of_topic && may_hide_offline_partitions(a))
+        warn_of_unknown_partitions(a, "a broker is down, and topics may be hidden from this user", plan);
     g_autoptr(GPtrArray) stranded = find_offline(a->mirror, &u->entity, /* recoverable= */ true);
     if (stranded->len > 0)
-        tell_partitions(a, stranded, plan);
+        warn_of_partitions(a, stranded, plan);
 }
 
 void min_isr_check_offline(const struct admin *a, const struct entity_update *u, struct plan *plan)

@@ -55,7 +55,7 @@ static const char *why_misread(const struct admin *a, const char *path)
 
 /* Checks that the name is percent-encoded as Kafka encodes it. Brokers decode the name, so a znode with another
  * spelling would replace the real user's credentials. */
-static int check_name(const struct admin *a, const char *path, struct plan *plan, char **ret_why)
+static int check_name_encoding(const struct admin *a, const char *path, struct plan *plan, char **ret_why)
 {
     g_autofree char *encoded = config_encoded_path(&a->dialect, path);
     bool named = path_is_under(path, "/config/users") || path_is_under(path, "/config/clients");
@@ -96,11 +96,11 @@ static void warn_of_unusable_password(const struct entity_update *u, struct plan
         plan_warn(plan, "nobody can log in with this password: Kafka's SCRAM takes only user names in ASCII");
 }
 
-static void merge(const struct admin *a, struct entity_update *u, struct plan *plan)
+static void merge_edits(const struct admin *a, struct entity_update *u, struct plan *plan)
 {
     const struct alter_config *op = u->op;
     char *why = NULL;
-    int err = sets_keys(op->edits) ? check_name(a, op->path, plan, &why) : 0;
+    int err = sets_keys(op->edits) ? check_name_encoding(a, op->path, plan, &why) : 0;
     if (err == 0)
         err = -config_entity_parse(&a->dialect, op->path + strlen("/config/"), &u->entity, &why);
     if (err == 0)
@@ -133,7 +133,7 @@ void config_prepare(const struct admin *a, void *state, struct plan *plan)
 {
     struct entity_update *u = state;
     tree_node_read(a->mirror, u->op->path, &u->node);
-    merge(a, u, plan);
+    merge_edits(a, u, plan);
 }
 
 static void prepare(const struct admin *a, void *state, struct plan *plan)
@@ -142,7 +142,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     if (u->op->validate_only && !a->write->review)
         config_prepare(a, u, plan);
     else if (tree_node_reread(a, u->op->path, &u->node, plan))
-        merge(a, u, plan);
+        merge_edits(a, u, plan);
 }
 
 static void warn_of_effects(const struct admin *a, const struct entity_update *u, struct plan *plan)
@@ -160,7 +160,7 @@ void config_announce(const struct admin *a, void *state, struct plan *plan)
 
 /* ---- guards ---- */
 
-static int guard_keys(const struct admin *a, struct entity_update *u, struct plan *plan, char **ret_why)
+static int guard_protected_keys(const struct admin *a, struct entity_update *u, struct plan *plan, char **ret_why)
 {
     const struct alter_config *op = u->op;
     g_autoptr(GPtrArray) keys = config_changed_keys(u->before, u->after);
@@ -201,12 +201,12 @@ static void refuse_stale_value(const struct entity_update *u, struct plan *plan)
         plan_refuse(plan, EBUSY,
                 "another client has changed %s since the last poll: read the file again. To set the old value: %s", key,
                 command);
-        plan->refusal = REFUSAL_FINAL; /* the tree has been refreshed, so a retry would pass this check */
+        plan->refusal = REFUSAL_FINAL; /* A retry must fail too, but would pass on the refreshed tree. */
         return;
     }
 }
 
-static void warn_of_unread_controllers(const struct admin *a, const struct entity_update *u, struct plan *plan)
+static void warn_of_unknown_unclean_default(const struct admin *a, const struct entity_update *u, struct plan *plan)
 {
     bool drops = g_strcmp0(g_hash_table_lookup(u->before, UNCLEAN), "false") == 0 &&
                  !g_hash_table_contains(u->after, UNCLEAN);
@@ -221,13 +221,13 @@ void config_guard(const struct admin *a, void *state, struct plan *plan)
 {
     struct entity_update *u = state;
     char *why = NULL;
-    int err = u->op->temporary ? 0 : guard_keys(a, u, plan, &why);
+    int err = u->op->temporary ? 0 : guard_protected_keys(a, u, plan, &why);
     if (err != 0)
         plan_refuse_with(plan, err, why);
     else if ((u->op->document || u->is_part) && u->node.shown != u->node.now)
         refuse_stale_value(u, plan);
     if (plan->type == PLAN_TXN && !u->op->validate_only)
-        warn_of_unread_controllers(a, u, plan);
+        warn_of_unknown_unclean_default(a, u, plan);
 }
 
 /* ---- as a znode ---- */
@@ -243,7 +243,7 @@ static int refuse_password(const struct admin *a, const struct entity_update *u,
             is_copy ? "hidden passwords cannot be copied, and " : "", bootstrap, u->entity.name, word);
 }
 
-static int ask_brokers(const struct admin *a, const struct entity_update *u, struct plan *plan, char **ret_why)
+static int validate_on_brokers(const struct admin *a, const struct entity_update *u, struct plan *plan, char **ret_why)
 {
     const struct config_entity *e = &u->entity;
     g_autoptr(GPtrArray) keys = config_changed_keys(u->before, u->after);
@@ -259,7 +259,9 @@ static int ask_brokers(const struct admin *a, const struct entity_update *u, str
         else if (!old || config_entity_parse_value(e, key, old, NULL, NULL) == 0)
             only_repairs = false;
     }
-    if (only_repairs) /* a broker validates the whole result, so it would reject the first of two repairs */
+    /* Brokers are not asked if the write only replaces or removes invalid values. A broker validates the whole result,
+     * so it would reject the first of two such repairs. */
+    if (only_repairs)
         return 0;
     g_autofree char *why = NULL;
     int err = a->brokers.validate(a->brokers.ctx, e, keys, u->after, &why);
@@ -278,7 +280,7 @@ static int ask_brokers(const struct admin *a, const struct entity_update *u, str
     return 0;
 }
 
-static int encode(const struct admin *a, struct entity_update *u, char **ret_why)
+static int encode_value(const struct admin *a, struct entity_update *u, char **ret_why)
 {
     return u->op->scope == SCOPE_NODE ? 0
                                       : config_encode(&a->dialect, u->node.now, u->after, u->op, &u->value, ret_why);
@@ -290,9 +292,9 @@ void config_check_for_znodes(const struct admin *a, void *state, struct plan *pl
     char *why = NULL;
     int err = config_check(&u->entity, u->before, u->after, &why);
     if (err == 0)
-        err = encode(a, u, &why);
+        err = encode_value(a, u, &why);
     if (err == 0 && a->checks_writes && !u->is_accepted)
-        err = ask_brokers(a, u, plan, &why);
+        err = validate_on_brokers(a, u, plan, &why);
     if (err == 0)
         err = hosted_rules_check(a, u, u->op->broker, &why);
     if (err != 0)
@@ -305,7 +307,7 @@ static void warn_of_missing_topic(const struct admin *a, const struct entity_upd
         missing_topic_warn(a, u->entity.name, "configuration", plan);
 }
 
-/* A znode takes any text for a plugin's key. */
+/* Warns if the placeholder of a hidden secret is written as a value. For a plugin's key, no check refuses that. */
 static void warn_of_placeholders(const struct entity_update *u, struct plan *plan)
 {
     g_autoptr(GPtrArray) keys = config_changed_keys(u->before, u->after);
@@ -340,7 +342,7 @@ static void foresee_for_znodes(const struct admin *a, void *state, struct plan *
 {
     const struct entity_update *u = state;
     if (u->op->validate_only && a->guard)
-        warn_of_unread_controllers(a, u, plan);
+        warn_of_unknown_unclean_default(a, u, plan);
     warn_of_missing_topic(a, u, plan);
     hosted_rules_foresee(a, u, plan);
 }
@@ -408,8 +410,7 @@ static int32_t destination_broker(const struct entity_update *u)
     return u->entity.kind == ENTITY_BROKER && path_number(u->entity.name, &broker) ? broker : TO_CONTROLLER;
 }
 
-/* Sends all keys except SCRAM credentials. */
-static void send_settings(const struct admin *a, const struct entity_update *u, bool apply, struct plan *plan)
+static void send_non_scram_keys(const struct admin *a, const struct entity_update *u, bool apply, struct plan *plan)
 {
     g_autoptr(GPtrArray) keys = keys_to_send(u);
     for (guint i = keys->len; i-- > 0;)
@@ -430,7 +431,7 @@ static void send_settings(const struct admin *a, const struct entity_update *u, 
 
 static void rehearse(const struct admin *a, void *state, struct plan *plan)
 {
-    send_settings(a, state, /* apply= */ false, plan);
+    send_non_scram_keys(a, state, /* apply= */ false, plan);
 }
 
 static void check_for_requests(const struct admin *a, void *state, struct plan *plan)
@@ -438,12 +439,12 @@ static void check_for_requests(const struct admin *a, void *state, struct plan *
     struct entity_update *u = state;
     g_autoptr(GPtrArray) keys = keys_to_send(u);
     char *why = NULL;
-    int err = check_name(a, u->path, plan, &why);
+    int err = check_name_encoding(a, u->path, plan, &why);
     u->described = true;
     if (err == 0 && !config_cluster_judges(&u->entity))
         err = config_check(&u->entity, u->before, u->after, &why);
     if (err == 0)
-        err = encode(a, u, &why);
+        err = encode_value(a, u, &why);
     if (err == 0 && u->entity.kind == ENTITY_TOPIC && !u->node.exists && !u->op->validate_only)
         err = explain(ENOENT, &why, "topic %s does not exist, or has no partitions yet", u->entity.name);
     if (err != 0)
@@ -467,7 +468,7 @@ static void foresee_for_requests(const struct admin *a, void *state, struct plan
     if (!u->op->validate_only)
         return;
     if (a->guard)
-        warn_of_unread_controllers(a, u, plan);
+        warn_of_unknown_unclean_default(a, u, plan);
     min_isr_check_dropped(a, u, plan);
 }
 
@@ -490,7 +491,7 @@ struct awaited_update {
     GHashTable *unshown; /* the keys that are no longer waited for */
 };
 
-/* A broker may print a value in another form, so any new value counts. A
+/* A key counts as shown once it differs from its old value, because a broker may print the new value in another form. A
  * replaced secret looks the same as the old one, so it is not waited for. */
 bool config_is_shown(const struct admin *a, const struct entity_update *u, GHashTable *unshown, struct plan *plan)
 {
@@ -526,7 +527,7 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
     const struct entity_update *u = state;
     g_autoptr(GPtrArray) keys = keys_to_send(u);
     config_announce(a, state, plan);
-    send_settings(a, u, /* apply= */ true, plan);
+    send_non_scram_keys(a, u, /* apply= */ true, plan);
     for (guint i = 0; i < keys->len && plan->type == PLAN_TXN; i++)
         if (scram_mechanism(u, keys->pdata[i]))
             send_credential(a, u, keys->pdata[i], plan);

@@ -17,7 +17,7 @@ static bool is_lower(const char *now, const char *then)
     return b >= 0 && (a < 0 || b < a);
 }
 
-/* Each policy removes messages that the other keeps. */
+/* Adding either policy is worse, because each removes messages that the other keeps. */
 static bool adds_policy(const char *now, const char *then)
 {
     return (strstr(then, "delete") && !strstr(now, "delete")) || (strstr(then, "compact") && !strstr(now, "compact"));
@@ -54,7 +54,7 @@ static const struct config_def *definition(const struct config_entity *e, const 
     return config_def_find(config_release(&e->dialect)->topic, k->name);
 }
 
-/* Only the first synonym can be set dynamically. */
+/* Returns the key's first broker-level synonym, or NULL. The other synonyms cannot be set dynamically. */
 static const char *broker_key(const struct config_entity *e, const struct protected_key *k)
 {
     const struct config_def *def = definition(e, k);
@@ -189,7 +189,7 @@ bool protected_value_is_worse_than_default(
         const struct admin *a, const struct config_entity *e, const char *key, const char *value)
 {
     const struct protected_key *k = find_key(e, key);
-    if (!k || (k->is_worse == is_lower && strcmp(value, "-1") == 0)) /* no fallback keeps more */
+    if (!k || (k->is_worse == is_lower && strcmp(value, "-1") == 0)) /* No fallback keeps more than -1. */
         return false;
     g_autoptr(GPtrArray) fallbacks = g_ptr_array_new_with_free_func(g_free);
     g_autofree char *unknown = find_fallbacks(a, e, k, fallbacks);

@@ -16,14 +16,14 @@ static int64_t number_of(const char *value)
     return value ? g_ascii_strtoll(value, NULL, 10) : 0;
 }
 
-/* An incomplete file lacks the keys of its later lines, which is no change. */
+/* A key that an incomplete file (validate_only) lacks does not count as changed, because a later line may set it. */
 static bool changes_key(const struct entity_update *u, const char *key)
 {
     const char *value = g_hash_table_lookup(u->after, key);
     return g_strcmp0(value, g_hash_table_lookup(u->before, key)) != 0 && (value || !u->op->validate_only);
 }
 
-static void bind_stop(const struct admin *a, const char *term)
+static void bind_warning(const struct admin *a, const char *term)
 {
     if (a->write->review)
         review_bind(a->write->review, term, "yes");
@@ -34,10 +34,9 @@ static void bind_stop(const struct admin *a, const char *term)
 struct minimum_check {
     const struct admin *admin;
     const struct entity_update *update;
-    GHashTable
-            *minimums;  /* leader -> the minimum that the write gives its partitions, or 0 if the write has no effect */
-    GHashTable *silent; /* the set of the brokers that Kafka still counts as in sync, but that do not respond */
-    GArray *shortfalls; /* struct shortfall */
+    GHashTable *minimums; /* leader -> the result of read_minimum() */
+    GHashTable *silent;   /* the set of the brokers that Kafka still counts as in sync, but that do not respond */
+    GArray *shortfalls;   /* struct shortfall */
 };
 
 /* A partition with fewer in-sync replicas than the new minimum. */
@@ -56,7 +55,8 @@ static bool has_own_minimum(struct mirror *m, int32_t broker)
     return g_hash_table_contains(config, MIN_ISR);
 }
 
-/* The leader enforces the minimum, so its settings count. A removed key falls back to the next weaker level. */
+/* Returns the min.insync.replicas that this leader enforces after the write, or 0 if that is unknown or the write does
+ * not affect the leader. A removed key falls back to the next weaker level. */
 static int64_t read_minimum(const struct admin *a, const struct entity_update *u, int32_t leader)
 {
     int32_t broker = -1;
@@ -74,7 +74,7 @@ static int64_t read_minimum(const struct admin *a, const struct entity_update *u
     return number_of(fallback);
 }
 
-static int64_t minimum_under(const struct minimum_check *c, int32_t leader)
+static int64_t cached_minimum(const struct minimum_check *c, int32_t leader)
 {
     if (!g_hash_table_contains(c->minimums, GINT_TO_POINTER(leader))) {
         int64_t minimum = CLAMP(read_minimum(c->admin, c->update, leader), 0, INT32_MAX);
@@ -83,8 +83,8 @@ static int64_t minimum_under(const struct minimum_check *c, int32_t leader)
     return GPOINTER_TO_INT(g_hash_table_lookup(c->minimums, GINT_TO_POINTER(leader)));
 }
 
-/* An offline partition has stopped its producers already. */
-static void check_topic(const struct minimum_check *c, const char *topic)
+/* Offline partitions are skipped, because their producers have stopped already. */
+static void add_shortfalls(const struct minimum_check *c, const char *topic)
 {
     struct mirror *m = c->admin->mirror;
     g_autoptr(TopicAssignment) t = topic_assignment_read(m, topic, NULL);
@@ -96,7 +96,7 @@ static void check_topic(const struct minimum_check *c, const char *topic)
         uint32_t in_sync = 0;
         for (uint32_t i = 0; i < state.isr->n; i++)
             in_sync += !g_hash_table_contains(c->silent, GINT_TO_POINTER(state.isr->id[i]));
-        const struct shortfall s = {topic, p->partition, minimum_under(c, state.leader), in_sync >= p->replicas->n};
+        const struct shortfall s = {topic, p->partition, cached_minimum(c, state.leader), in_sync >= p->replicas->n};
         if (in_sync > 0 && in_sync < s.minimum)
             g_array_append_val(c->shortfalls, s);
     }
@@ -111,9 +111,9 @@ static Request *ping_once(struct write_context *w, int32_t broker)
     return g_hash_table_lookup(w->pings, GINT_TO_POINTER(broker));
 }
 
-/* A dead broker stays in the ISR until its session ends. If no broker responds, the fault is more likely on this
- * host. */
-static void find_silent(const struct minimum_check *c, const GPtrArray *topics)
+/* Pings the topics' brokers to fill `c->silent`, because a dead broker stays in the ISR until its session ends. If no
+ * broker responds, none counts as silent, because the fault is more likely on this host. */
+static void find_silent_brokers(const struct minimum_check *c, const GPtrArray *topics)
 {
     g_autoptr(GArray) hosts = g_array_new(FALSE, FALSE, sizeof(int32_t));
     g_autoptr(GHashTable) brokers = g_hash_table_new(NULL, NULL);
@@ -149,7 +149,8 @@ static void drop_overridden(const struct minimum_check *c)
     g_array_set_size(c->shortfalls, kept);
 }
 
-/* From Kafka 3.7 on, a leader demands at most as many in-sync replicas as the partition has replicas. */
+/* For a minimum above the replication factor (`has_all`), the warning names two outcomes. From Kafka 3.7 on, producers
+ * do not fail, because a leader demands at most as many in-sync replicas as the partition has replicas. */
 static void warn_of_minimum(
         const struct admin *a, int64_t minimum, const char *partitions, bool has_all, struct plan *plan)
 {
@@ -170,7 +171,7 @@ static void tell_shortfalls(const struct minimum_check *c, bool has_all, struct 
             continue;
         g_autofree char *term = g_strdup_printf("whether %s-%d has enough %sreplicas for its producers", s->topic,
                 s->partition, has_all ? "" : "in-sync ");
-        bind_stop(c->admin, term);
+        bind_warning(c->admin, term);
         minimum = MAX(minimum, s->minimum);
         g_ptr_array_add(names, partition_name(s->topic, s->partition));
     }
@@ -197,9 +198,9 @@ static void check_minimum(const struct admin *a, const struct entity_update *u, 
     if (of_topic)
         g_ptr_array_add(topics, u->entity.name);
     g_ptr_array_sort(topics, text_compare);
-    find_silent(&c, topics);
+    find_silent_brokers(&c, topics);
     for (guint i = 0; i < topics->len; i++)
-        check_topic(&c, topics->pdata[i]);
+        add_shortfalls(&c, topics->pdata[i]);
     if (!of_topic)
         drop_overridden(&c);
     tell_shortfalls(&c, /* has_all= */ false, plan);
@@ -235,8 +236,8 @@ static bool names_all_dirs(const char *value, const struct DescribeLogDirsRespon
     return told != NULL;
 }
 
-/* Returns how many running brokers would still take new replicas, or -1 if the write leaves this one open. */
-static int count_open_brokers(const struct admin *a, int32_t cordoned, const char *value)
+/* Counts the other running brokers that take new replicas. Returns -1 unless `value` cordons all dirs of this one. */
+static int count_uncordoned_brokers(const struct admin *a, int32_t cordoned, const char *value)
 {
     struct query *q = a->write->query;
     g_autoptr(GArray) ids = lookup_brokers(a->mirror);
@@ -266,13 +267,13 @@ static void check_cordon(const struct admin *a, const struct entity_update *u, s
     int32_t broker;
     if (!value || !changes_key(u, CORDONED_LOG_DIRS) || !path_number(u->entity.name, &broker))
         return;
-    int open = count_open_brokers(a, broker, value);
+    int open = count_uncordoned_brokers(a, broker, value);
     int64_t factor = 1; /* If the default is unknown, a topic needs at least one broker. */
     if (open > 0)
         admin_default_replication_factor(a, &factor, NULL);
     if (open < 0 || open >= factor)
         return;
-    bind_stop(a, "whether enough brokers take new replicas");
+    bind_warning(a, "whether enough brokers take new replicas");
     if (open == 0)
         plan_warn(plan, "every running broker is now cordoned, so nobody can create a topic or add a partition");
     else
@@ -284,8 +285,8 @@ static void check_cordon(const struct admin *a, const struct entity_update *u, s
 
 /* ---- max.connections ---- */
 
-/* The key can have a listener's prefix. */
-static void check_connections(const struct entity_update *u, struct plan *plan)
+/* Only the end of the key is compared, because the key can have a listener's prefix. */
+static void warn_of_zero_connections(const struct entity_update *u, struct plan *plan)
 {
     g_autoptr(GPtrArray) keys = config_changed_keys(u->before, u->after);
     for (guint i = 0; i < keys->len; i++) {
@@ -297,12 +298,12 @@ static void check_connections(const struct entity_update *u, struct plan *plan)
 
 void warn_of_stopped_clients(const struct admin *a, const struct entity_update *u, struct plan *plan)
 {
-    if (u->op->validate_only && !a->write->review) /* The whole value follows, and gets the warnings. */
+    if (u->op->validate_only && !a->write->review) /* The file is checked again when it is complete. */
         return;
     if (u->entity.kind == ENTITY_TOPIC || u->entity.kind == ENTITY_BROKER)
         check_minimum(a, u, plan);
     if (u->entity.kind == ENTITY_BROKER) {
         check_cordon(a, u, plan);
-        check_connections(u, plan);
+        warn_of_zero_connections(u, plan);
     }
 }
