@@ -18,8 +18,7 @@ static void check_resource(const struct acl_resource *r, struct plan *plan)
         plan_warn(plan, "no topic can be called %s, so this ACL matches nothing", text_clip(r->name));
 }
 
-/* A name can have spaces, commas and colons, as in User:CN=a b,OU=c:d. So only a known type begins another principal.
- */
+/* Only a known type begins another principal, since a name can have spaces, commas and colons: User:CN=a b,OU=c:d. */
 static bool has_second_principal(const char *principal)
 {
     size_t type_len = strcspn(principal, ":") + 1;

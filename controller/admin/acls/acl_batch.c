@@ -6,12 +6,10 @@
 #include "fs/base/clock.h"
 #include "fs/base/text.h"
 
-static bool adds(const struct acl_step *s)
+static bool is_addition(const struct acl_step *s)
 {
     return s->after->len > s->before->len;
 }
-
-/* ---- sending ---- */
 
 static void add_to_request(const struct admin *a, Request *r, const struct acl_step *s)
 {
@@ -19,7 +17,7 @@ static void add_to_request(const struct admin *a, Request *r, const struct acl_s
     const char *name = request_text(r, real);
     for (guint i = 0; i < s->entries->len; i++) {
         const struct acl *e = &g_array_index(s->entries, struct acl, i);
-        if (adds(s))
+        if (is_addition(s))
             *wire_add(r->memory, ((struct CreateAclsRequest *)r->body)->Creations) =
                     (struct CreateAclsRequest_AclCreation){s->resource.type, name, s->resource.pattern, e->principal,
                             e->host, e->operation, e->permission};
@@ -76,7 +74,7 @@ static void end_step(const struct admin *a, Request *r, int32_t first, struct ac
             continue;
         }
         refused++;
-        if (!acls_remove(s->after, entry)) /* The undo starts from what the resource really has. */
+        if (!acls_remove(s->after, entry)) /* The undo must not include a refused change. */
             acls_add(s->after, entry);
     }
     if (refused == s->entries->len)
@@ -92,7 +90,7 @@ char *acl_batch_send(const struct admin *a, const GPtrArray *steps, uid_t user)
 {
     const struct route route = query_route(a->write->query, TO_CONTROLLER);
     g_autoptr(Request) r = request_new(
-            adds(steps->pdata[0]) ? &CreateAclsRequest_message : &DeleteAclsRequest_message, WITH_PATTERN_TYPES);
+            is_addition(steps->pdata[0]) ? &CreateAclsRequest_message : &DeleteAclsRequest_message, WITH_PATTERN_TYPES);
     for (guint i = 0; i < steps->len; i++)
         add_to_request(a, r, steps->pdata[i]);
     r->question.writes = true;
@@ -129,14 +127,14 @@ static bool shows_steps(const struct admin *a, const struct DescribeAclsResponse
         const struct acl_resource resource = {s->resource.type, s->resource.pattern, name};
         for (guint k = 0; k < s->entries->len; k++) {
             g_autofree char *key = key_of(&resource, &g_array_index(s->entries, struct acl, k));
-            if (g_hash_table_contains(listed, key) != adds(s))
+            if (g_hash_table_contains(listed, key) != is_addition(s))
                 return false;
         }
     }
     return true;
 }
 
-/* This polls, because Kafka does not announce that a broker has applied a change. */
+/* Polls until the broker shows the steps, because Kafka does not announce that a broker has applied a change. */
 static char *await_broker(const struct admin *a, int32_t broker, const GPtrArray *steps)
 {
     enum { SHOW_MS = 10000, MAX_PAUSE_US = 500000 };
@@ -159,8 +157,9 @@ static char *await_broker(const struct admin *a, int32_t broker, const GPtrArray
     }
 }
 
-/* In ZooKeeper mode, literal and prefixed ACLs reach a broker on two paths, so one can overtake the other. KRaft has
- * one log. One broker is still asked there, because a service can accept an entry and ignore it. */
+/* In ZooKeeper mode, every broker is asked, because literal and prefixed ACLs reach a broker on two paths, so one can
+ * overtake the other. KRaft has one log, which keeps the order. One broker is still asked there, because a service can
+ * accept an entry and ignore it. */
 char *acl_batch_await(const struct admin *a, const GPtrArray *steps)
 {
     if (admin_is_kraft(a))

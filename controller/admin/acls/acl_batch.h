@@ -2,7 +2,7 @@
 /* Changes the ACLs of many resources in one request, on a polled cluster. These functions block. */
 #include "controller/admin/admin.h"
 
-/* Version 0 of the requests would take a prefixed pattern for a literal one. */
+/* This is the lowest version of the ACL requests to use. Version 0 would take a prefixed pattern for a literal one. */
 enum { WITH_PATTERN_TYPES = 1 };
 
 /* A step only adds entries to one resource, or only removes some. */
@@ -11,7 +11,7 @@ struct acl_step {
     GArray *before, *after; /* These two hold all entries (struct acl) of the resource. */
     GArray *entries;        /* These are added or removed. */
     guint applied;          /* The cluster has acknowledged this many of them. */
-    bool in_doubt;          /* It may have applied others too. */
+    bool in_doubt;          /* The cluster may have applied more than it has acknowledged. */
 };
 
 /* Sends the steps (struct acl_step *), which must all add or all remove, and records each for `user`. Returns NULL, or

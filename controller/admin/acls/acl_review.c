@@ -11,8 +11,6 @@
 
 #define ALLOW_EVERYONE "allow.everyone.if.no.acl.found"
 
-/* ---- does the first entry of a resource lock others out? ---- */
-
 /* Returns true only if ALLOW_EVERYONE is known to be false on this broker. The key belongs to the authorizer, so a real
  * broker lists it only if its properties file sets it, and hides the value. A missing key therefore means false only
  * with one of Kafka's own authorizers. On a hosted cluster a missing key proves nothing, because it may be a clone of
@@ -54,8 +52,7 @@ static bool has_acls(const struct admin *a, int8_t type, int8_t pattern, const c
     return acls->len > 0;
 }
 
-/* Returns whether the resource already has ACLs through the wildcard or through a prefix. */
-static bool has_acls_by_pattern(const struct admin *a, const struct acl_resource *r)
+static bool has_wildcard_or_prefixed_acls(const struct admin *a, const struct acl_resource *r)
 {
     g_autofree char *name = resource_real_name(&a->dialect, r->name);
     bool is_wildcard = r->pattern == PATTERN_LITERAL && strcmp(name, "*") == 0;
@@ -75,12 +72,11 @@ static bool allows_everyone(const GArray *acls)
     return acls_contain(acls, &(struct acl){(char *)"User:*", (char *)"*", OPERATION_ALL, ACL_ALLOW});
 }
 
+/* Returns whether the first entries of a resource may lock out users who have had access without any ACL. */
 static bool may_lock_out(const struct admin *a, const struct acl_resource *r, const GArray *after)
 {
-    return !allows_everyone(after) && !has_acls_by_pattern(a, r) && !cluster_denies_by_default(a);
+    return !allows_everyone(after) && !has_wildcard_or_prefixed_acls(a, r) && !cluster_denies_by_default(a);
 }
-
-/* ---- entries ---- */
 
 static char *entry_text(const struct acl *acl, const char *verb)
 {
@@ -109,10 +105,8 @@ static guint tell_entries(struct review *review, const char *path, const GArray 
     return changed;
 }
 
-/* ---- the result ---- */
-
 /* In Kafka, Read, Write, Delete and Alter imply Describe, and AlterConfigs implies DescribeConfigs. */
-static bool allows(const GArray *acls, const char *operation)
+static bool allows_operation(const GArray *acls, const char *operation)
 {
     static const char *const with_describe[] = {"Read", "Write", "Delete", "Alter", NULL};
     for (guint i = 0; i < acls->len; i++) {
@@ -135,7 +129,7 @@ static char *operations_lost(const GArray *before, const GArray *after)
     for (guint i = 0; i < before->len; i++) {
         const struct acl *acl = &g_array_index(before, struct acl, i);
         const char *name = acl_operation_name(acl->operation);
-        if (acl->permission == ACL_ALLOW && name && !allows(after, name))
+        if (acl->permission == ACL_ALLOW && name && !allows_operation(after, name))
             g_hash_table_add(lost, (char *)name);
     }
     if (after->len == 0 && g_hash_table_contains(lost, "All"))

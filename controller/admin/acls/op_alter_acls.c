@@ -48,7 +48,7 @@ static bool has_extra(const GArray *some, const GArray *others, int8_t permissio
     return false;
 }
 
-static bool keeps_entries(const struct acl_update *u)
+static bool has_same_entries(const struct acl_update *u)
 {
     return u->before->len == u->after->len && !has_extra(u->after, u->before, ACL_ALLOW) &&
            !has_extra(u->after, u->before, ACL_DENY);
@@ -136,7 +136,7 @@ static char *line_command(const char *path, const GArray *from, const GArray *to
 
 /* Returns the command that appends the change as lines, with Kafka's own commands in a comment. If lines cannot make
  * the change, it returns only Kafka's. */
-static char *prefer_lines(const char *path, const struct bytes *stored, const GArray *to, const char *tool)
+static char *lines_or_tool_command(const char *path, const struct bytes *stored, const GArray *to, const char *tool)
 {
     g_autoptr(GArray) from = acls_decode(stored);
     g_autofree char *lines = from->len > 0 && acls_are_all(from, stored) ? line_command(path, from, to) : NULL;
@@ -148,12 +148,12 @@ char *admin_acl_removal_command(struct mirror *m, const struct acl_resource *r)
     g_autofree char *path = acl_path(r), *tool = tool_command(m, REMOVE, r);
     g_autoptr(Bytes) stored = path ? lookup_data(m, path) : NULL;
     g_autoptr(GArray) none = acls_decode(NULL);
-    return prefer_lines(path, stored, none, tool);
+    return lines_or_tool_command(path, stored, none, tool);
 }
 
 /* Checks a write that names each change. Removing an entry that does not exist is an error, because a typo would
  * otherwise leave the access in place unnoticed. */
-static void check_named(const struct acl_update *u, struct plan *plan)
+static void check_named_changes(const struct acl_update *u, struct plan *plan)
 {
     if (!acls_are_all(u->listed, u->node.now)) {
         plan_refuse(plan, EINVAL,
@@ -173,13 +173,14 @@ static void check_named(const struct acl_update *u, struct plan *plan)
     }
     if (u->before->len > 0 && u->after->len == 0)
         plan_warn(plan, LAST_ENTRY);
-    if (keeps_entries(u))
+    if (has_same_entries(u))
         plan->type = PLAN_NOTHING;
 }
 
 /* ---- principals that are listed under numbers ---- */
 
-/* An entry that is removed by name may be listed under a number. Only the attempt to delete it can tell. */
+/* Adds to `before` each entry that the write removes by name and that the cluster may list under a number. Only the
+ * attempt to delete such an entry can tell whether it exists. */
 static void assume_names(struct acl_update *u, struct plan *plan)
 {
     for (guint i = 0; u->op->expected && i < u->op->expected->len; i++) {
@@ -205,7 +206,7 @@ static bool is_added_by_name(const struct acl_update *u, const struct acl *liste
     return false;
 }
 
-static bool changes_names(const struct acl_update *u)
+static bool changes_named_principal(const struct acl_update *u)
 {
     g_autoptr(GArray) changed = acls_decode(NULL);
     add_except(changed, u->before, u->after);
@@ -223,7 +224,7 @@ static bool removes_file(const struct acl_update *u)
     return u->op->replace && !u->op->add;
 }
 
-static void announce(const struct admin *a, const struct acl_update *u, struct plan *plan)
+static void announce_write(const struct admin *a, const struct acl_update *u, struct plan *plan)
 {
     g_autoptr(GHashTable) before = last_reads_acl_pairs(u->listed), after = last_reads_acl_pairs(u->after);
     last_reads_begin_write(a, &(struct file_write){u->path, before, after, removes_file(u)}, plan);
@@ -248,10 +249,11 @@ static void warn_of_reverts(const struct admin *a, const struct acl_update *u, s
 
 /* ---- the operation ---- */
 
-/* Another order of the entries is no change. It still needs a step if an older step looks for the old order. */
-static bool needs_record(const struct admin *a, const struct acl_update *u)
+/* Returns false if the write keeps the same entries. A new order of the entries still needs a step if the condition of
+ * an older step in the undo script tests for the old order. */
+static bool needs_undo_step(const struct admin *a, const struct acl_update *u)
 {
-    if (!keeps_entries(u) || u->after->len == 0 || !acls_are_all(u->listed, u->node.now))
+    if (!has_same_entries(u) || u->after->len == 0 || !acls_are_all(u->listed, u->node.now))
         return true;
     g_autoptr(Bytes) old = acls_encode(&a->dialect, u->before), now = acls_encode(&a->dialect, u->after);
     g_autofree char *file = name_encode_path(u->path + 1);
@@ -267,10 +269,10 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
         undo_nothing(plan, "it was a temporary file");
         return;
     }
-    if (!needs_record(a, u))
+    if (!needs_undo_step(a, u))
         return;
     const char *widens = how_dropping_widens(u->after, u->before);
-    if (changes_names(u)) {
+    if (changes_named_principal(u)) {
         g_autofree char *commands = line_command(u->path, u->after, u->before);
         undo_comment(plan, commands, "the cluster lists principals under numbers, so the old entries are not certain");
         return;
@@ -286,7 +288,7 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
     g_autofree char *line = g_strconcat(old->data, "\n", NULL), *file = name_encode_path(u->path + 1);
     g_autofree char *command = undo_write_command(line, strlen(line), ">", file);
     if (a->dialect.admin_api && u->after->len == 0 && u->resource->type != ACL_RESOURCE_TOPIC) {
-        /* The directory disappears with its last file. */
+        /* The undo must create the directory, which disappears with its last file. */
         g_autofree char *parent = acl_parent(u->resource->type, u->resource->pattern), *write = command;
         command = g_strdup_printf("mkdir -p %s && %s", parent + 1, write);
     }
@@ -346,7 +348,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     if (admin_refuse_acl_resource(a, u->resource, u->after, plan))
         return;
     if (u->op->expected)
-        check_named(u, plan);
+        check_named_changes(u, plan);
     else if (!u->node.exists && u->after->len == 0)
         plan->type = PLAN_NOTHING;
     if (!(a->checks_writes || u->op->expected) || u->op->temporary || plan->type != PLAN_TXN)
@@ -354,7 +356,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     acl_warn_of_unmatched(
             &(struct acl_resource){u->resource->type, u->resource->pattern, u->name}, u->before, u->after, plan);
     warn_of_reverts(a, u, plan);
-    if (!u->op->expected && !review_is_preview(a->write->review)) /* a preview already lists them */
+    if (!u->op->expected && !review_is_preview(a->write->review)) /* A preview already lists dropped entries. */
         acl_warn_of_dropped(u->before, u->after, plan);
     for (guint i = 0; i < u->after->len; i++) {
         const struct acl *acl = &g_array_index(u->after, struct acl, i);
@@ -371,12 +373,12 @@ static void guard(const struct admin *a, void *state, struct plan *plan)
     const char *widens = u->op->temporary ? NULL : how_dropping_widens(u->before, u->after);
     if (widens) {
         g_autofree char *commands = tool_commands(a->mirror, u->resource, u->before, u->after);
-        g_autofree char *advice = prefer_lines(u->path, u->node.now, u->after, commands);
+        g_autofree char *advice = lines_or_tool_command(u->path, u->node.now, u->after, commands);
         plan_refuse(plan, EPERM, "this would %s. If you mean that: %s", widens, advice);
     } else if (!bytes_equal(u->node.shown, u->node.now)) {
         plan_refuse(plan, EBUSY, "another client has changed these ACLs since the last poll: read the file again");
     }
-    /* The tree has been refreshed, so a retry would pass this check. Later writes to the open file must fail too. */
+    /* After a stale read, later writes to the open file must fail too, but would pass on the refreshed tree. */
     plan->refusal = bytes_equal(u->node.shown, u->node.now) ? REFUSAL_PLAIN : REFUSAL_FINAL;
 }
 
@@ -397,7 +399,7 @@ static void put_znodes(const struct admin *a, void *state, struct plan *plan)
     const struct zstat *seen = u->node.exists ? &u->node.seen : NULL;
     const char *prefix;
     struct bytes *notification = acl_notification(u->resource, &prefix);
-    announce(a, u, plan);
+    announce_write(a, u, plan);
     znode_create_parents(a->mirror, u->path, plan);
     if (u->after->len > 0)
         plan->result_op = znode_put(plan->txn, u->path, acls_encode(&a->dialect, u->after), seen);
@@ -503,7 +505,7 @@ static void check_for_requests(const struct admin *a, void *state, struct plan *
     const struct acl_update *u = state;
     g_autofree char *meant = u->before->len == 0 ? resource_meant_node(u->resource->name) : NULL;
     g_autofree char *file = meant ? mirror_offer_path(a->mirror, meant) : NULL;
-    if (file) /* a Deny for the wrong resource would protect nothing */
+    if (file) /* A warning is not enough, because a Deny for the wrong resource would protect nothing. */
         plan_refuse(plan, EPERM,
                 "this name is only partly percent-encoded: use %s, or kafka-acls.sh if the %% is part of the name",
                 file);
@@ -512,7 +514,7 @@ static void check_for_requests(const struct admin *a, void *state, struct plan *
 static void send_requests(const struct admin *a, void *state, struct plan *plan)
 {
     struct acl_update *u = state;
-    announce(a, u, plan);
+    announce_write(a, u, plan);
     create_acls(a, u, plan);
     if (plan->type != PLAN_REFUSE)
         delete_acls(a, u, plan);
