@@ -31,7 +31,7 @@ static bool plan_reviewed(
 
 /* ---- a new request ---- */
 
-static void supersede(const struct admin *a, const struct review *review, bool except_same)
+static void discard_overlapping(const struct admin *a, const struct review *review, bool except_same)
 {
     g_autoptr(GPtrArray) discarded = held_writes_supersede(a->held, review, except_same);
     for (guint i = 0; i < discarded->len; i++) {
@@ -43,7 +43,7 @@ static void supersede(const struct admin *a, const struct review *review, bool e
 /* Appended lines are reviewed as they arrive, and the mount cannot see whether the writer has more. So the text says
  * how many lines it covers, for the user to compare. A single line is mentioned only for an ACL file, where the next
  * line often replaces what this one removes. */
-static void note_lines(const struct request *request, struct review *review)
+static void tell_line_count(const struct request *request, struct review *review)
 {
     struct acl_resource resource;
     if (request->type != REQ_APPEND && !request->dry_run)
@@ -64,8 +64,8 @@ static char *finish_review(const struct admin *a, struct review *review)
 static void hold(const struct admin *a, const struct request *request, struct review *review, struct plan *ret)
 {
     review_tell_warnings(review);
-    note_lines(request, review);
-    supersede(a, review, /* except_same= */ true);
+    tell_line_count(request, review);
+    discard_overlapping(a, review, /* except_same= */ true);
     g_autofree char *text = finish_review(a, review);
     g_autoptr(HeldWrite) w = held_writes_add(a->held, request, review);
     ret->refusal = REFUSAL_HELD;
@@ -87,7 +87,7 @@ static void hold(const struct admin *a, const struct request *request, struct re
 
 /* A write that waits at the terminal is not in `.state/held`, so nothing else can confirm or replace it meanwhile. */
 struct asked_write {
-    struct prompt prompt; /* It comes first, so that a pointer to it can be cast back. */
+    struct prompt prompt; /* This member comes first, so that its address can be cast back. */
     struct review review;
 };
 
@@ -103,7 +103,7 @@ static void asked_write_free(struct prompt *prompt)
 static void ask(const struct admin *a, const struct request *request, struct review *review, const char *stale,
         struct plan *ret)
 {
-    supersede(a, review, /* except_same= */ false);
+    discard_overlapping(a, review, /* except_same= */ false);
     g_autofree char *file = held_file(request), *effect = finish_review(a, review);
     GString *text = g_string_new(NULL);
     if (stale) {
@@ -140,7 +140,7 @@ static void plan_new(const struct admin *a, const struct request_planner *planne
     else if (!passed)
         hold(a, request, &review, ret);
     else if (!request->dry_run)
-        supersede(a, &review, /* except_same= */ false);
+        discard_overlapping(a, &review, /* except_same= */ false);
 }
 
 /* ---- a request that the user has agreed to ---- */
@@ -154,7 +154,7 @@ struct consent {
 
 /* Plans the request again with a new review, which the caller clears. Returns false if that review has a term that is
  * new or differs from what the user was shown. */
-static bool plan_shown(const struct admin *a, const struct request_planner *planner, const struct request *request,
+static bool replan(const struct admin *a, const struct request_planner *planner, const struct request *request,
         struct consent consent, struct review *review, struct plan *ret)
 {
     g_autoptr(GPtrArray) all = consent.shown->limits.role == LIMITS_USED ? held_writes_list(a->held) : NULL;
@@ -171,7 +171,7 @@ static bool plan_shown(const struct admin *a, const struct request_planner *plan
     return passed;
 }
 
-static void plan_agreed(
+static void plan_after_prompt(
         const struct admin *a, const struct request_planner *planner, const struct request *request, struct plan *ret)
 {
     const struct review *shown = &((const struct asked_write *)request->agreed)->review;
@@ -180,8 +180,8 @@ static void plan_agreed(
     __attribute__((cleanup(review_clear))) struct review review;
     if (pinned)
         again.value = pinned;
-    if (plan_shown(a, planner, &again, (struct consent){shown, request->user, NULL}, &review, ret))
-        supersede(a, &review, /* except_same= */ false);
+    if (replan(a, planner, &again, (struct consent){shown, request->user, NULL}, &review, ret))
+        discard_overlapping(a, &review, /* except_same= */ false);
     else
         plan_new(a, planner, request, review_new_term(&review, shown), ret);
 }
@@ -214,7 +214,7 @@ static GHashTable *parse_ids(const struct bytes *value, struct plan *ret)
 
 /* Returns the writes that the confirmation names and has yet to apply, oldest first. After an error, it makes the plan
  * a refusal and returns NULL. */
-static GPtrArray *find_due(
+static GPtrArray *find_writes_to_apply(
         const struct admin *a, const struct request_planner *planner, const struct request *request, struct plan *ret)
 {
     g_autoptr(GHashTable) ids = parse_ids(request->value, ret);
@@ -230,7 +230,8 @@ static GPtrArray *find_due(
             return NULL;
         }
     }
-    if (g_hash_table_size(ids) == request->step && due->len > 0) /* each earlier step has removed one */
+    /* `ids` is left with the ids that are not held. Each earlier step explains one, and any other is an error. */
+    if (g_hash_table_size(ids) == request->step && due->len > 0)
         return g_steal_pointer(&due);
     g_autoptr(GPtrArray) missing = text_sorted_keys(ids);
     if (request->step == 0)
@@ -250,7 +251,7 @@ struct release {
     struct held_write *write; /* a reference */
 };
 
-static void release_end(void *arg, enum txn_fate fate)
+static void release_after_txn(void *arg, enum txn_fate fate)
 {
     g_autofree struct release *r = arg;
     if (fate == TXN_COMMITTED)
@@ -261,13 +262,13 @@ static void release_end(void *arg, enum txn_fate fate)
 }
 
 /* A write whose outcome is unknown must not be sent twice, so only one that was never sent stays held. */
-static void release(const struct admin *a, struct held_write *w, struct plan *plan)
+static void release_held_write(const struct admin *a, struct held_write *w, struct plan *plan)
 {
     bool may_work_later = (plan->err == ETIMEDOUT || plan->err == EAGAIN) && plan->refusal == REFUSAL_PLAIN;
     if (plan->type == PLAN_TXN) {
         struct release *r = g_new(struct release, 1);
         *r = (struct release){a->held, g_atomic_rc_box_acquire(w)};
-        plan_on_end(plan, release_end, r);
+        plan_on_end(plan, release_after_txn, r);
     } else if (plan->type != PLAN_REFUSE) {
         held_writes_applied(a->held, w);
     } else if (!may_work_later) {
@@ -276,7 +277,7 @@ static void release(const struct admin *a, struct held_write *w, struct plan *pl
 }
 
 /* Adds the held write's id and path to the plan's messages, because they are logged under `.state/confirm`. */
-static void name_write(const struct held_write *w, guint earlier, guint later, struct plan *plan)
+static void label_messages(const struct held_write *w, guint earlier, guint later, struct plan *plan)
 {
     bool refused = plan->type == PLAN_REFUSE;
     g_autofree char *reason = refused && !plan->reason ? g_strdup(g_strerror(plan->err)) : plan->reason;
@@ -294,10 +295,10 @@ static void name_write(const struct held_write *w, guint earlier, guint later, s
 static void plan_confirmation(
         const struct admin *a, const struct request_planner *planner, const struct request *request, struct plan *ret)
 {
-    g_autoptr(GPtrArray) due = find_due(a, planner, request, ret);
+    g_autoptr(GPtrArray) due = find_writes_to_apply(a, planner, request, ret);
     if (!due)
         return;
-    if (request->interrupted) { /* After EINTR, the caller would repeat the write. */
+    if (request->interrupted) { /* The error is not EINTR, because the caller would then repeat the write. */
         plan_refuse(ret, ECANCELED, "the confirmation was interrupted after %u of the writes; the other %u stay held",
                 request->step, due->len);
         return;
@@ -307,7 +308,7 @@ static void plan_confirmation(
     struct request again = w->request;
     __attribute__((cleanup(review_clear))) struct review review;
     again.arrived_ms = request->arrived_ms;
-    bool passed = plan_shown(a, planner, &again, (struct consent){&w->review, request->user, ids}, &review, ret);
+    bool passed = replan(a, planner, &again, (struct consent){&w->review, request->user, ids}, &review, ret);
     bool undecided = !passed && review.doubt && g_strcmp0(review.doubt, w->review.doubt) != 0;
     if (undecided)
         plan_refuse(ret, EBUSY, "not applied, and still held, because its effect is unknown now: %s", review.doubt);
@@ -317,12 +318,13 @@ static void plan_confirmation(
                 "now, repeat the write",
                 review_new_term(&review, &w->review));
     if (!undecided)
-        release(a, w, ret);
-    name_write(w, request->step, due->len - 1, ret);
+        release_held_write(a, w, ret);
+    label_messages(w, request->step, due->len - 1, ret);
     ret->more = due->len > 1;
 }
 
-/* A restoration is never held. It discards a held removal, which is only half of what its program meant to do. */
+/* Plans the restoration of a removed file, which is never held. A restoration without a value discards the file's held
+ * removal, because that removal is only half of what its program meant to do. */
 static void plan_restoration(
         const struct admin *a, const struct request_planner *planner, const struct request *request, struct plan *ret)
 {
@@ -361,7 +363,7 @@ void confirm_plan(
          * no question, because the user is asked later, about the whole value. */
         planner->plan(planner->ctx, request, NULL, ret);
     } else if (request->agreed) {
-        plan_agreed(a, planner, request, ret);
+        plan_after_prompt(a, planner, request, ret);
     } else {
         plan_new(a, planner, request, NULL, ret);
     }

@@ -2,9 +2,9 @@
 /*
  * Implements -o confirm and -i, which stop a write until the user has agreed to its effect.
  *
- * A request is planned with a review (review.h), in which its operations describe what they would do. If the review
- * stops the request, the request is kept in `.state/held`. A confirmation plans it again, and lets it through only if
- * the new review has no new or changed term, that is, if the facts that the user saw still hold.
+ * A file request is planned with a review (review.h), in which its operations describe what they would do. If the
+ * review stops the request, the write is held in `.state/held`. A held write stores the file request, not its plan. A
+ * confirmation plans the request again, and fails if a fact that the preview depends on is new or has changed.
  *
  * With -i, the request waits for an answer at the terminal instead (PLAN_ASK). A yes plans it again in the same way.
  */
@@ -18,7 +18,7 @@ struct request_planner {
     void *ctx;
     /* Runs the request's operations in a write context with this review, which may be NULL. */
     void (*plan)(void *ctx, const struct request *request, struct review *review, struct plan *ret);
-    bool (*sensitive)(void *ctx, const char *path); /* Does it have PATH_SECRET? */
+    bool (*sensitive)(void *ctx, const char *path); /* Returns whether the path has the flag PATH_SECRET. */
 };
 
 /* Plans any request of a mount that has `a->held`. That includes a confirmation, and the removal of a held write. */

@@ -9,7 +9,7 @@ struct held_writes {
     struct held_config config;
     pthread_mutex_t lock;
     GPtrArray *all;     /* struct held_write */
-    GPtrArray *expired; /* The writes that enter() has dropped, and that leave() reports. */
+    GPtrArray *expired; /* The expired writes that unlock_and_report() has yet to report. */
     held_observer *_Atomic observer;
     char limit_ids[N_LIMITS][HELD_ID_LEN + 1]; /* For each limit, the id of the last confirmed write that set it. */
 };
@@ -75,8 +75,8 @@ static struct held_write *write_at(const struct held_writes *h, guint i)
     return h->all->pdata[i];
 }
 
-/* Takes the lock, and drops the writes that have expired. Returns the current time. */
-static int64_t enter(struct held_writes *h)
+/* Returns the current time. */
+static int64_t lock_and_expire(struct held_writes *h)
 {
     int64_t now_ms = h->config.now_ms(h->config.ctx);
     pthread_mutex_lock(&h->lock);
@@ -94,7 +94,7 @@ static void report(struct held_writes *h, enum held_event event, const struct he
         observer(event, w);
 }
 
-static void leave(struct held_writes *h)
+static void unlock_and_report(struct held_writes *h)
 {
     g_autoptr(GPtrArray) expired = g_steal_pointer(&h->expired);
     pthread_mutex_unlock(&h->lock);
@@ -109,8 +109,8 @@ void held_writes_observe(struct held_writes *h, held_observer *observer)
 
 void held_writes_expire(struct held_writes *h)
 {
-    enter(h);
-    leave(h);
+    lock_and_expire(h);
+    unlock_and_report(h);
 }
 
 /* Returns the length of the list if no write has this id. */
@@ -143,7 +143,7 @@ static struct held_write *write_new(const struct request *request, struct review
 struct held_write *held_writes_add(struct held_writes *h, const struct request *request, struct review *review)
 {
     g_autoptr(HeldWrite) w = write_new(request, review);
-    w->expires_ms = enter(h) + HELD_MINUTES * INT64_C(60000);
+    w->expires_ms = lock_and_expire(h) + HELD_MINUTES * INT64_C(60000);
     guint position = h->all->len;
     size_t size = w->size;
     for (guint i = 0; i < h->all->len; i++) {
@@ -161,14 +161,14 @@ struct held_write *held_writes_add(struct held_writes *h, const struct request *
         g_snprintf(w->id, sizeof w->id, "%06x", h->config.random(h->config.ctx) & 0xffffff);
     if (fits)
         g_ptr_array_insert(h->all, (gint)position, g_atomic_rc_box_acquire(w));
-    leave(h);
+    unlock_and_report(h);
     return fits ? g_steal_pointer(&w) : NULL;
 }
 
 GPtrArray *held_writes_supersede(struct held_writes *h, const struct review *review, bool except_same)
 {
     GPtrArray *removed = list_new();
-    enter(h);
+    lock_and_expire(h);
     for (guint i = 0; i < h->all->len;) {
         const struct review *old = &write_at(h, i)->review;
         if (review_overlaps(old, review) && !(except_same && review_same(old, review)))
@@ -176,54 +176,54 @@ GPtrArray *held_writes_supersede(struct held_writes *h, const struct review *rev
         else
             i++;
     }
-    leave(h);
+    unlock_and_report(h);
     return removed;
 }
 
 bool held_writes_remove(struct held_writes *h, const char *id)
 {
-    enter(h);
+    lock_and_expire(h);
     guint i = index_of(h, id);
     bool found = i < h->all->len;
     if (found)
         g_ptr_array_remove_index(h->all, i);
-    leave(h);
+    unlock_and_report(h);
     return found;
 }
 
 void held_writes_applied(struct held_writes *h, const struct held_write *w)
 {
     held_writes_remove(h, w->id);
-    enter(h);
+    lock_and_expire(h);
     if (w->review.limits.role == LIMITS_SET)
         memcpy(h->limit_ids[w->review.limits.which], w->id, sizeof w->id);
-    leave(h);
+    unlock_and_report(h);
     report(h, HELD_APPLIED, w);
 }
 
 bool held_writes_have_set(struct held_writes *h, GHashTable *ids, enum limit which)
 {
-    enter(h);
+    lock_and_expire(h);
     bool have = g_hash_table_contains(ids, h->limit_ids[which]);
-    leave(h);
+    unlock_and_report(h);
     return have;
 }
 
 struct held_write *held_writes_find(struct held_writes *h, const char *id)
 {
-    enter(h);
+    lock_and_expire(h);
     guint i = index_of(h, id);
     struct held_write *w = i < h->all->len ? g_atomic_rc_box_acquire(write_at(h, i)) : NULL;
-    leave(h);
+    unlock_and_report(h);
     return w;
 }
 
 GPtrArray *held_writes_list(struct held_writes *h)
 {
     GPtrArray *list = list_new();
-    enter(h);
+    lock_and_expire(h);
     for (guint i = 0; i < h->all->len; i++)
         g_ptr_array_add(list, g_atomic_rc_box_acquire(write_at(h, i)));
-    leave(h);
+    unlock_and_report(h);
     return list;
 }

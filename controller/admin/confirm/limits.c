@@ -12,7 +12,7 @@ const char *limit_name(enum limit which)
     return which == LIMIT_THROTTLE ? "throttle" : "max_moves";
 }
 
-static bool tightens(const struct held_write *w)
+static bool tightens_limit(const struct held_write *w)
 {
     const struct review_limits *l = &w->review.limits;
     return l->role == LIMITS_SET && limit_is_looser(l->before, l->after);
@@ -33,7 +33,7 @@ void limits_note_held(struct review *plan, const GPtrArray *held)
 {
     for (enum limit which = 0; plan->limits.role == LIMITS_USED && which < N_LIMITS; which++) {
         const struct held_write *w = find_held(held, which);
-        plan->limits.announced[which] = w && tightens(w) ? w->review.limits.after : 0;
+        plan->limits.announced[which] = w && tightens_limit(w) ? w->review.limits.after : 0;
     }
 }
 
@@ -42,7 +42,7 @@ static char *list_held(const struct review *plan, const GPtrArray *held, bool on
     GString *list = g_string_new(NULL);
     for (enum limit which = 0; plan->limits.role == LIMITS_USED && which < N_LIMITS; which++) {
         const struct held_write *w = find_held(held, which);
-        if (!w || (only_stricter && !tightens(w)))
+        if (!w || (only_stricter && !tightens_limit(w)))
             continue;
         g_string_append_printf(list, "%s%s %s", list->len > 0 ? " and " : "", limit_name(which), w->review.limits.word);
     }
@@ -76,7 +76,7 @@ guint limits_next_write(const GPtrArray *due)
 {
     const struct held_write *oldest = due->pdata[0];
     for (guint i = 1; oldest->review.limits.role == LIMITS_USED && i < due->len; i++)
-        if (tightens(due->pdata[i]))
+        if (tightens_limit(due->pdata[i]))
             return i;
     return 0;
 }

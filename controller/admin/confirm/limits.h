@@ -38,8 +38,8 @@ void limits_note_held(struct review *plan, const GPtrArray *held);
 char *limits_text(const struct review *plan, const GPtrArray *held);
 /* Returns a text that lists the new or lower limits that are still held and would apply to the plan, or NULL. */
 char *limits_still_held(const struct review *plan, const GPtrArray *held);
-/* Returns the loosest value of a limit with which the plan may be confirmed. It does not apply if the same confirmation
- * has changed that limit. */
+/* Returns the loosest value of a limit with which the plan may be confirmed. Do not enforce that value if the same
+ * confirmation has changed the limit. */
 int64_t limits_required(const struct review *plan, const GPtrArray *held, enum limit which);
 /* Returns the index of the write in `due` that a confirmation applies next. That is the oldest, except that new and
  * lower limits go before any plan. */

@@ -201,7 +201,7 @@ bool review_is_preview(const struct review *r)
     return r && !r->confirmed && r->mode != CONFIRM_NONE;
 }
 
-static bool stops(const struct review *r)
+static bool should_stop(const struct review *r)
 {
     if (r->confirmed)
         return review_new_term(r, r->confirmed) != NULL;
@@ -210,14 +210,14 @@ static bool stops(const struct review *r)
 
 bool review_holds(struct review *r, bool refused)
 {
-    if (!refused && stops(r))
+    if (!refused && should_stop(r))
         r->stopped = true;
     return r->stopped;
 }
 
 bool review_needs_rehearsal(const struct review *r)
 {
-    return !r->confirmed && stops(r);
+    return !r->confirmed && should_stop(r);
 }
 
 const char *review_new_term(const struct review *r, const struct review *other)

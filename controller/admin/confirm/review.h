@@ -30,12 +30,12 @@ struct review {
     uid_t confirmer;
 
     GString *text;
-    GArray *line_ends;   /* The offsets (size_t) of the semicolons at which a question begins a new line. */
+    GArray *line_ends;   /* The offsets (size_t) of the semicolons at which a prompt begins a new line. */
     GHashTable *clauses; /* The set of the clauses in `text`. */
     GPtrArray *warnings; /* The warnings (char *) that are not in `text` yet. */
     /* `changes` means that the request changes something. `takes` means that it takes something away, or may do so. */
     bool changes, takes;
-    bool is_risky;               /* It can harm clients, which is no reason to hold the write. --diff shows it. */
+    bool is_risky;               /* The request can harm clients, which is no reason to hold it. --diff shows this. */
     GHashTable *terms;           /* Maps the name of each term to a digest of its facts. */
     GHashTable *entities, *keys; /* The claims. */
     char *pinned;                /* The value to hold instead of the request's own, or NULL. */
@@ -68,8 +68,8 @@ void review_risk(struct review *r, const char *fmt, ...) G_GNUC_PRINTF(2, 3);
 void review_lead(struct review *r, const char *fmt, ...) G_GNUC_PRINTF(2, 3);
 /* Appends a clause that sums up the others. It is no reason to hold the write. */
 void review_result(struct review *r, const char *fmt, ...) G_GNUC_PRINTF(2, 3);
-/* Like review_result(), but a question shows it on a new line. It cannot be the first clause, or precede review_lead().
- */
+/* Like review_result(), but a prompt of -i shows the clause on a new line. The clause cannot be the first one, and
+ * review_lead() must not be called after it. */
 void review_line(struct review *r, const char *fmt, ...) G_GNUC_PRINTF(2, 3);
 /* Saves a plan's warnings for review_tell_warnings(). `lines` may be NULL. Warnings are not terms, and are no reason to
  * hold the write. */
@@ -92,8 +92,7 @@ char *review_partitions(const GPtrArray *names, guint max);
 
 /* ---- the verdict ---- */
 
-/* Returns whether the request is new and the mode can hold it, so that the user may see this review. `r` may be NULL.
- */
+/* Returns whether the user may see this review: the request is new, and the mode can hold it. `r` may be NULL. */
 bool review_is_preview(const struct review *r);
 /* Returns whether the write must be held or, for a confirmation, whether that fails. Nothing else decides this. A write
  * that is `refused` anyway is not held. Once the result is true it stays true, because an operation has then been
@@ -112,7 +111,7 @@ bool review_same(const struct review *a, const struct review *b);
 bool review_overlaps(const struct review *a, const struct review *b);
 /* Appends the saved warnings to the text, except those that it already has. */
 void review_tell_warnings(struct review *r);
-/* Appends the lines of a question: `effect`, which is the finished text, and then each saved warning. */
+/* Appends the lines of a prompt of -i: `effect`, which is the finished text, and then each saved warning. */
 void review_append_question(const struct review *r, const char *effect, GString *out);
 /* Returns an estimate of the review's memory use in bytes. */
 size_t review_size(const struct review *r);
