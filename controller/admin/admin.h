@@ -4,6 +4,17 @@
  * mount calls them for file operations, and the hosted brokers' server calls them for Kafka requests. Each operation is
  * an op_*.c file, whose steps the runner calls (runner.h).
  *
+ * The operations are sorted by subject into topics/ (also elections and deleting records), configs/ (also quotas and
+ * SCRAM credentials), acls/, groups/, reassign/ (moves and their limits) and staging/ (what a hosted cluster reports).
+ * confirm/ implements -o confirm and -i. This directory has op_unregister_broker.c and the shared code:
+ *
+ * - runner.h and write.h run an operation. writer.h sends its requests, and reread.h refreshes the tree around them.
+ * - record.h logs each change. undo.h and undo_script.h build `.state/undo`.
+ * - line_fields.h, positions.h and targets.h parse written lines, and resolve the positions in them to offsets.
+ * - last_reads.h detects a write that reverts another client's change.
+ * - live_brokers.h lets live brokers validate configs. executor.h is the interface for moves on zk://. old_kafka.h
+ *   names the changes for which an old Kafka needs zk://.
+ *
  * Every operation fills in a zeroed struct plan (fs/tree/policy.h) with a refusal, a transaction, or nothing to do. It
  * borrows its arguments. Without `checks_writes` it does no I/O, unless its comment says so. With `checks_writes` it
  * waits for brokers, and so can a deletion with `strict`.
@@ -33,7 +44,7 @@
 
 struct admin {
     struct mirror *mirror;
-    struct dialect dialect; /* the dialect of `mirror` at the start */
+    struct dialect dialect; /* the dialect that `mirror` had when the mount started */
     struct topic_index *topics;
     struct brokers_port brokers;
     struct readers *readers;
@@ -44,19 +55,19 @@ struct admin {
     struct journal *events, *errors;     /* `.state/events` and `.state/errors` */
     struct undo_script *undo;            /* NULL without `checks_writes` */
     struct mover *mover;                 /* reassign/mover/mover.h; NULL only in tests */
-    struct bare_topics *bare_topics;     /* bare_topics.h; NULL only in tests */
+    struct bare_topics *bare_topics;     /* topics/bare_topics.h; NULL only in tests */
     struct last_reads *last_reads;       /* last_reads.h; NULL without `checks_writes` */
-    struct awaited_deletions *deletions; /* awaited_deletions.h; NULL without --wait */
+    struct awaited_deletions *deletions; /* topics/awaited_deletions.h; NULL without --wait */
     /* Whether to refuse writes that cannot take effect, and to record the others (record.h). It is true on a live
      * cluster, and on a hosted one with -o guard or -o confirm. */
     bool checks_writes;
     bool guard;  /* refuse writes that look like accidents; only with `checks_writes` */
     bool strict; /* refuse requests that the cluster would drop, instead of warning of them */
 
-    /* -o confirm (confirm.h) */
+    /* -o confirm (confirm/confirm.h) */
     enum confirm_mode confirm;
     struct held_writes *held;
-    struct prepared_configs *prepared_configs; /* inherited_config.h */
+    struct prepared_configs *prepared_configs; /* topics/inherited_config.h */
 
     struct write_context *write; /* write.h; NULL in the mount's shared struct, which each write copies */
 };
@@ -89,9 +100,9 @@ void admin_create_topic(const struct admin *a, const struct create_topic *op, st
 /* Each topic must have a partition count instead of an assignment. No topic is created unless all are valid. */
 void admin_create_topics(const struct admin *a, const struct create_topic *ops, size_t n, struct plan *ret);
 
-/* Creates the missing topics, adds partitions and replaces overrides. A count or factor of 0 is left alone, and so is a
- * config with SCOPE_KEYS. The configs must not have the throttled-replicas keys, which stay as they are. Nothing is
- * changed unless all is valid. */
+/* Creates the missing topics, adds partitions and replaces overrides. A count or factor of 0 keeps the topic's own, and
+ * SCOPE_KEYS keeps its overrides. The configs must not have the throttled-replicas keys, which stay as they are.
+ * Nothing is changed unless all topics are valid. */
 void admin_apply_topics(const struct admin *a, const struct create_topic *wanted, size_t n, struct plan *ret);
 
 struct add_partitions {
@@ -113,9 +124,9 @@ void admin_delete_topics(const struct admin *a, const struct delete_topics *op, 
 /* `partitions` holds struct reassignment_entry, without replicas. */
 void admin_elect_preferred_leaders(const struct admin *a, const GArray *partitions, struct plan *ret);
 
-/* ---- assign.c ---- */
+/* ---- placing replicas (topics/assign.c) ---- */
 
-/* More partitions do not fit in a znode, because each takes at least 8 bytes: `"0":[1],` */
+/* No more partitions than this fit in the znode of a topic, because each takes at least 8 bytes: `"0":[1],` */
 #define MAX_TOPIC_PARTITIONS 125000
 
 /* Reads default.replication.factor. Returns 0, or an errno with a reason. EAGAIN means that no broker has responded
@@ -157,7 +168,7 @@ void admin_delete_group(const struct admin *a, const char *group, struct plan *r
 /* `text` has lines of positions, or the JSON of kafka-delete-records.sh. */
 void admin_delete_records(const struct admin *a, const char *text, struct plan *ret);
 
-/* ---- staging: setting what a hosted cluster reports (staged_lines.h describes `text`); these block ---- */
+/* ---- staging: setting what a hosted cluster reports (staging/staged_lines.h describes `text`); these block ---- */
 
 void admin_stage_offsets(const struct admin *a, const char *topic, const char *text, struct plan *ret);
 void admin_stage_sizes(const struct admin *a, const char *text, struct plan *ret);
@@ -167,7 +178,7 @@ void admin_stage_members(const struct admin *a, const char *group, const char *t
 
 /* ---- brokers ---- */
 
-/* Only for a KRaft cluster on kafka://. */
+/* The cluster must be a KRaft cluster on kafka://. */
 void admin_unregister_broker(const struct admin *a, int32_t broker, struct plan *ret);
 
 /* ---- moves ---- */
@@ -187,7 +198,7 @@ void admin_reassign_at_once(const struct admin *a, const GArray *entries, struct
 GHashTable *admin_move_targets(const struct admin *a);
 
 struct space;
-/* Returns whether all log dirs of the broker are cordoned. `space` has what the brokers have told, and may be NULL. */
+/* Returns whether all log dirs of the broker are cordoned. `space` has what the brokers reported, and may be NULL. */
 bool admin_is_cordoned(const struct admin *a, struct space *space, int32_t broker);
 /* Refuses the plan and returns true if an entry would start a move whose target has a cordoned broker. `space` has what
  * the brokers have just reported, and may be NULL. */

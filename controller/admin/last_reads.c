@@ -10,7 +10,7 @@
 
 enum { SWEEP_MS = 60000, REVERT_MS = REVERT_MINUTES * 60000 };
 
-/* In all of these, a NULL value means that the file lacks the key. */
+/* In these structs, a NULL value means that the file lacks the key. */
 struct dated_value {
     char *value;
     int64_t at_ms;
@@ -19,8 +19,8 @@ struct dated_value {
 
 struct history {
     char *theirs;     /* the latest value from another client */
-    GArray *old;      /* struct dated_value: those that other clients have replaced, oldest first */
-    GArray *expected; /* struct dated_value: those that the mount has announced */
+    GArray *old;      /* struct dated_value: the values that other clients have replaced, oldest first */
+    GArray *expected; /* struct dated_value: the values that the mount has announced */
     bool is_unread;   /* `theirs` has replaced `last_read` since the file was last read */
     char *last_read;
 };
@@ -92,7 +92,7 @@ static struct history *history_of(struct file *f, const char *key)
     return h;
 }
 
-/* Returns whether nothing is left of the history. */
+/* Drops the expired values, and returns whether nothing is left of the history. */
 static gboolean expire_history(void *key, void *history, void *l)
 {
     struct history *h = history;
@@ -101,7 +101,7 @@ static gboolean expire_history(void *key, void *history, void *l)
     return h->old->len == 0 && h->expected->len == 0 && !h->is_unread;
 }
 
-/* Returns whether the file can be forgotten. */
+/* Drops the expired histories, and returns whether the file can be forgotten. */
 static gboolean expire_file(void *path, void *file, void *l)
 {
     struct file *f = file;
@@ -175,8 +175,9 @@ static void note_change(struct last_reads *l, struct file *f, const char *key, c
     h->is_unread = f->was_read && g_strcmp0(h->last_read, value) != 0;
 }
 
-/* A file's first value is no change, because nobody has an older copy of it. */
-static void observe(struct last_reads *l, const char *path, struct bytes *data, bool exists)
+/* Stores the file's new data, and notes each changed key. A file's first value is no change, because nobody has an
+ * older copy of it. */
+static void update_file(struct last_reads *l, const char *path, struct bytes *data, bool exists)
 {
     struct file *f = g_hash_table_lookup(l->files, path);
     if (bytes_error(data) != 0 || (!f && !data))
@@ -197,7 +198,7 @@ static void observe(struct last_reads *l, const char *path, struct bytes *data, 
     f->exists = exists;
 }
 
-static void observe_tree(struct last_reads *l, struct mirror *m)
+static void add_existing_files(struct last_reads *l, struct mirror *m)
 {
     g_autoptr(GPtrArray) paths = g_ptr_array_new_with_free_func(g_free);
     for (size_t i = 0; i < G_N_ELEMENTS(roots); i++)
@@ -206,7 +207,7 @@ static void observe_tree(struct last_reads *l, struct mirror *m)
         const char *path = paths->pdata[i];
         g_autoptr(Bytes) data = lookup_data(m, path);
         g_autoptr(GPtrArray) children = mirror_children(m, path);
-        observe(l, path, data, /* exists= */ true);
+        update_file(l, path, data, /* exists= */ true);
         for (guint k = 0; children && k < children->len; k++)
             g_ptr_array_add(paths, path_join(path, children->pdata[k]));
     }
@@ -227,7 +228,7 @@ struct last_reads *last_reads_new(struct mirror *m, int64_t (*now_ms)(void))
     pthread_mutex_init(&l->lock, NULL);
     l->files = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, file_free);
     l->now_ms = now_ms;
-    observe_tree(l, m);
+    add_existing_files(l, m);
     return l;
 }
 
@@ -253,12 +254,12 @@ void last_reads_feed(struct last_reads *l, const struct commit *commit)
         const struct change *c = &commit->changes[i];
         bool exists = c->type != NODE_DELETED;
         if (is_followed(c->path))
-            observe(l, c->path, exists ? c->data : NULL, exists);
+            update_file(l, c->path, exists ? c->data : NULL, exists);
     }
     pthread_mutex_unlock(&l->lock);
 }
 
-/* Returns the file with the lock held, or NULL without it. */
+/* Takes the lock and returns the file. If the file is unknown, it returns NULL and does not hold the lock. */
 static struct file *lock_file(struct last_reads *l, const char *path)
 {
     if (!l)
@@ -305,7 +306,7 @@ void last_reads_expect(struct last_reads *l, const char *path, const char *key, 
     pthread_mutex_unlock(&l->lock);
 }
 
-/* Ends the announcements of this write. They stay if the tree may still show its change. */
+/* Removes the values that this write has announced, unless the tree may still show its change (`may_show`). */
 static void end_expected(struct file *f, uint64_t write, bool may_show)
 {
     g_autoptr(GList) histories = f->keys ? g_hash_table_get_values(f->keys) : NULL;
@@ -383,8 +384,8 @@ static bool was_replaced(const struct history *h, const char *value)
     return false;
 }
 
-/* Programs such as mv remove a file before they write it. Only that write shows which keys go back, so it is compared
- * with the file as it was before the removal. */
+/* Adds the key to `reverts` if the write reverts another client's value. Programs such as mv remove a file before they
+ * write it. Only that write shows which keys go back, so it is compared with the file as it was before the removal. */
 static void add_if_reverted(const struct file *f, const struct file_write *w, const char *key, GArray *reverts)
 {
     const struct history *h = g_hash_table_lookup(f->keys, key);

@@ -5,8 +5,6 @@
 #include "controller/kafka/znodes.h"
 #include "fs/base/text.h"
 
-/* ---- fields ---- */
-
 bool field_topic(struct arena *memory, const char *text, const char **ret, char **ret_why)
 {
     const char *why = topic_name_why_bad(text);
@@ -57,9 +55,7 @@ bool field_time(const char *text, int64_t *ret_ms, char **ret_why)
     return true;
 }
 
-/* ---- lines ---- */
-
-/* Kafka's --export puts quotes around a long topic name. */
+/* Removes the quotes that kafka-consumer-groups.sh --export puts around a long topic name. */
 static char *unquote(char *field)
 {
     size_t len = strlen(field);

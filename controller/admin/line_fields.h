@@ -5,7 +5,7 @@
 
 #define TIME_EXAMPLE "2026-12-26T08:00:00Z"
 
-/* What `*` stands for. */
+/* field_id() returns these for `*`. */
 enum { ALL_PARTITIONS = -1, ALL_BROKERS = -1 };
 
 typedef bool line_parser(struct arena *memory, const char *const *fields, guint n, void *list, char **ret_why);

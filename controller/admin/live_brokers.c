@@ -13,9 +13,7 @@
 
 #define FORMAT_VERSION "message.format.version"
 
-/* ---- describing ---- */
-
-static int describe(const struct live_brokers *r, int32_t id, const char *const *keys, GHashTable *effective,
+static int read_settings(const struct live_brokers *r, int32_t id, const char *const *keys, GHashTable *effective,
         GHashTable *in_file, char **ret_why)
 {
     g_autoptr(Request) request = settings_request(id, keys);
@@ -23,12 +21,10 @@ static int describe(const struct live_brokers *r, int32_t id, const char *const 
     return settings_from_response(request, keys, effective, in_file, ret_why);
 }
 
-/* ---- validating, which changes nothing on a broker ---- */
-
 typedef Request *validator(const struct proposal *p);
 
-/* Validates the config of a topic that the brokers do not know yet, as a CreateTopics request for a made-up name. The
- * real name could be refused, because it may be in ZooKeeper already. */
+/* Returns a CreateTopics request that validates the config of a topic which the brokers do not know yet. It has a
+ * made-up name, because the real name may be in ZooKeeper already, and would then be refused. */
 static Request *stand_in_request(const struct proposal *p)
 {
     Request *r = trial_topic_request();
@@ -50,7 +46,7 @@ static bool has_applied(const struct live_brokers *r, int32_t id, const struct c
     g_autoptr(Bytes) shared_data = lookup_data(r->mirror, "/config/brokers/" ENTITY_DEFAULT);
     g_autoptr(GHashTable) own = config_pairs(own_data), shared = config_pairs(shared_data);
     g_autoptr(GHashTable) effective = config_pairs(NULL), in_file = config_pairs(NULL);
-    if (describe(r, id, (const char *[]){def->name, NULL}, effective, in_file, NULL) != 0)
+    if (read_settings(r, id, (const char *[]){def->name, NULL}, effective, in_file, NULL) != 0)
         return true;
     GHashTable *levels[] = {own, shared, in_file};
     const char *expected = NULL;
@@ -59,9 +55,9 @@ static bool has_applied(const struct live_brokers *r, int32_t id, const struct c
     return g_strcmp0(g_hash_table_lookup(effective, def->name), expected ? expected : def->value) == 0;
 }
 
-/* Kafka lets a thread count at most halve or double, so a validation needs the broker to have applied the previous
- * change. Kafka does not announce that, so this polls. The wait is bounded, because the broker may have rejected the
- * previous change. */
+/* Polls until the broker has applied the previous change of each thread count in `keys`, which Kafka does not announce.
+ * A validation depends on that, because Kafka lets a count at most halve or double. The wait is bounded, because the
+ * broker may have rejected the previous change. */
 static void await_thread_counts(
         const struct dialect *d, const struct live_brokers *r, int32_t id, const GPtrArray *keys)
 {
@@ -85,7 +81,8 @@ static bool means_unknown_topic(const struct live_brokers *r, const struct propo
 
 /* Asks one broker to validate the proposal. Returns 0, EINVAL if it is invalid, ENOENT if the broker does not know the
  * topic, EOPNOTSUPP if it lacks the request, or EIO if it could not decide. On failure it replaces `*why`. */
-static int ask(const struct live_brokers *r, int32_t id, validator *v, const struct proposal *p, char **why)
+static int validate_on_broker(
+        const struct live_brokers *r, int32_t id, validator *v, const struct proposal *p, char **why)
 {
     if (p->entity->kind == ENTITY_BROKER)
         await_thread_counts(&p->entity->dialect, r, id, p->changed);
@@ -111,21 +108,21 @@ static int ask(const struct live_brokers *r, int32_t id, validator *v, const str
     return explain(err == ENOENT ? ENOENT : EIO, why, "broker %d: %s", id, message);
 }
 
-/* The cluster-wide default must suit every broker. */
-static int ask_all(const struct live_brokers *r, const GArray *ids, const struct proposal *p, char **why)
+/* Validates the cluster-wide default, which must suit every broker. */
+static int validate_on_all_brokers(
+        const struct live_brokers *r, const GArray *ids, const struct proposal *p, char **why)
 {
     int worst = 0;
     for (guint i = 0; i < ids->len && worst != EINVAL; i++) {
-        int err = ask(r, g_array_index(ids, int32_t, i), proposal_request, p, why);
+        int err = validate_on_broker(r, g_array_index(ids, int32_t, i), proposal_request, p, why);
         worst = err != 0 ? err : worst;
     }
     return worst;
 }
 
-/* Before Kafka 2.3, only CreateTopics can validate a topic's keys. It also rejects the keys that it does not know,
- * which such a broker ignores in a znode. So the keys that stay are left out, and an unknown key is no reason to
- * refuse. */
-static int ask_old_controller(const struct live_brokers *r, const struct proposal *p, char **why)
+/* Before Kafka 2.3, only CreateTopics can validate a topic's keys. It also rejects unknown keys, which such a broker
+ * ignores in a znode. So this sends only the changed keys, and returns EIO (undecided) for an unknown one. */
+static int validate_on_old_controller(const struct live_brokers *r, const struct proposal *p, char **why)
 {
     g_autoptr(GHashTable) config = g_hash_table_new(g_str_hash, g_str_equal);
     for (guint i = 0; i < p->changed->len; i++) {
@@ -134,14 +131,14 @@ static int ask_old_controller(const struct live_brokers *r, const struct proposa
             g_hash_table_insert(config, p->changed->pdata[i], value);
     }
     const struct proposal changes = {p->entity, p->changed, config, /* apply= */ false};
-    int err = ask(r, lookup_controller(r->mirror), stand_in_request, &changes, why);
+    int err = validate_on_broker(r, lookup_controller(r->mirror), stand_in_request, &changes, why);
     if (err == EINVAL && strstr(*why, "Unknown topic config name"))
         return EIO;
     if (err != 0 || !g_hash_table_contains(config, FORMAT_VERSION))
         return err;
     /* Kafka 1.1 accepts any text for this key, so its verdict counts only if it rejects nonsense. */
     g_hash_table_insert(config, (char *)FORMAT_VERSION, (char *)"none");
-    if (ask(r, lookup_controller(r->mirror), stand_in_request, &changes, why) == EINVAL)
+    if (validate_on_broker(r, lookup_controller(r->mirror), stand_in_request, &changes, why) == EINVAL)
         return 0;
     g_clear_pointer(why, g_free);
     return explain(EIO, why,
@@ -149,15 +146,15 @@ static int ask_old_controller(const struct live_brokers *r, const struct proposa
             ", and a broker will not start with a version that it does not know");
 }
 
-static int ask_any(const struct live_brokers *r, const GArray *ids, const struct proposal *p, char **why)
+static int validate_on_any_broker(const struct live_brokers *r, const GArray *ids, const struct proposal *p, char **why)
 {
     enum { TRIES = 3 }; /* each unreachable broker can take seconds */
     int err = EIO;
     for (guint i = 0; i < MIN(ids->len, TRIES) && err == EIO; i++)
-        err = ask(r, g_array_index(ids, int32_t, i), proposal_request, p, why);
+        err = validate_on_broker(r, g_array_index(ids, int32_t, i), proposal_request, p, why);
     if (err == EOPNOTSUPP && p->entity->kind == ENTITY_TOPIC)
-        return ask_old_controller(r, p, why);
-    return err == ENOENT ? ask(r, lookup_controller(r->mirror), stand_in_request, p, why) : err;
+        return validate_on_old_controller(r, p, why);
+    return err == ENOENT ? validate_on_broker(r, lookup_controller(r->mirror), stand_in_request, p, why) : err;
 }
 
 static int validate(
@@ -177,11 +174,11 @@ static int validate(
     if (ids->len == 0)
         return explain(ETIMEDOUT, ret_why, "no broker is registered");
     if (e->kind != ENTITY_BROKER)
-        err = ask_any(r, ids, &p, &why);
+        err = validate_on_any_broker(r, ids, &p, &why);
     else if (strcmp(e->name, ENTITY_DEFAULT) == 0)
-        err = ask_all(r, ids, &p, &why);
+        err = validate_on_all_brokers(r, ids, &p, &why);
     else
-        err = ask(r, (int32_t)g_ascii_strtoll(e->name, NULL, 10), proposal_request, &p, &why);
+        err = validate_on_broker(r, (int32_t)g_ascii_strtoll(e->name, NULL, 10), proposal_request, &p, &why);
     return err == 0 ? 0 : explain(err, ret_why, "%s", why);
 }
 

@@ -4,7 +4,7 @@
 #include "controller/admin/admin.h"
 #include "controller/wire/messages.h"
 
-/* For a request that the cluster does not offer. */
+/* Call this for a request that the cluster does not support. */
 const char *old_kafka_advice(const struct admin *a, const struct wire_message *request);
-/* For a node that the cluster does not describe. */
+/* Call this for a znode whose data the cluster cannot describe. */
 const char *old_kafka_advice_for_path(const struct admin *a, const char *path);

@@ -15,7 +15,7 @@ struct unregistration {
 };
 
 /* Adds the partitions that have a replica on the broker to `names`. Returns false if it has refused the plan. */
-static bool add_assigned(const struct admin *a, int32_t broker, GHashTable *names, struct plan *plan)
+static bool add_assigned_partitions(const struct admin *a, int32_t broker, GHashTable *names, struct plan *plan)
 {
     g_autoptr(GPtrArray) topics = mirror_children(a->mirror, "/brokers/topics");
     for (guint i = 0; topics && i < topics->len; i++) {
@@ -35,7 +35,7 @@ static bool add_assigned(const struct admin *a, int32_t broker, GHashTable *name
     return true;
 }
 
-static void add_targets(const GArray *moves, int32_t broker, GHashTable *names)
+static void add_moving_partitions(const GArray *moves, int32_t broker, GHashTable *names)
 {
     for (guint i = 0; i < moves->len; i++) {
         const struct reassignment_entry *e = &g_array_index(moves, struct reassignment_entry, i);
@@ -44,14 +44,14 @@ static void add_targets(const GArray *moves, int32_t broker, GHashTable *names)
     }
 }
 
-static void refuse_if_named(const struct admin *a, int32_t broker, struct plan *plan)
+static void refuse_if_has_replicas_or_moves(const struct admin *a, int32_t broker, struct plan *plan)
 {
     g_autoptr(GHashTable) moving = text_set_new(), assigned = text_set_new();
     g_autoptr(Bytes) listing = lookup_data(a->mirror, REASSIGN_PARTITIONS);
     g_autoptr(GArray) running = reassignment_entries(listing), waiting = mover_unbegun(a->mover);
-    add_targets(running, broker, moving);
-    add_targets(waiting, broker, moving);
-    if (!add_assigned(a, broker, assigned, plan))
+    add_moving_partitions(running, broker, moving);
+    add_moving_partitions(waiting, broker, moving);
+    if (!add_assigned_partitions(a, broker, assigned, plan))
         return;
     bool has_moves = g_hash_table_size(moving) > 0;
     g_autoptr(GPtrArray) names = text_sorted_keys(has_moves ? moving : assigned);
@@ -63,7 +63,7 @@ static void refuse_if_named(const struct admin *a, int32_t broker, struct plan *
                 broker);
 }
 
-static void refuse_if_hidden(struct query *q, struct unregistration *op, struct plan *plan)
+static void refuse_if_topics_are_hidden(struct query *q, struct unregistration *op, struct plan *plan)
 {
     op->access = check_none_hidden(q);
     if (q->failure.err == EACCES)
@@ -88,9 +88,9 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
              tree_unreadable(a->mirror, REASSIGN_PARTITIONS, "moves", NULL) != 0)
         plan_refuse(plan, EBUSY, STAYS "%s", broker, why ? why : "the running moves are unknown");
     else
-        refuse_if_named(a, broker, plan);
+        refuse_if_has_replicas_or_moves(a, broker, plan);
     if (plan->type == PLAN_TXN)
-        refuse_if_hidden(a->write->query, op, plan);
+        refuse_if_topics_are_hidden(a->write->query, op, plan);
 }
 
 static void review(const struct admin *a, void *state, struct plan *plan)

@@ -6,8 +6,6 @@
 #include "controller/readers/group.h"
 #include "fs/base/text.h"
 
-/* ---- fields ---- */
-
 static bool parse_position(const char *text, struct position *p, char **ret_why)
 {
     static const char *const words[] = {
@@ -29,8 +27,6 @@ static bool parse_metadata(struct arena *memory, const char *text, struct positi
     p->metadata = decoded ? arena_text(memory, decoded, strlen(decoded)) : NULL;
     return decoded || json_fail(ret_why, "the metadata is not percent-encoded UTF-8");
 }
-
-/* ---- lines ---- */
 
 static bool parse_fields(struct arena *memory, const char *const *field, guint n, void *positions, char **ret_why)
 {

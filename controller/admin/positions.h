@@ -25,7 +25,7 @@ bool positions_from_lines(struct arena *memory, const char *text, position_list 
  * not an export. A line with a numeric topic name fits both forms. A text with only such lines counts as an export only
  * if `expected` is true. Returns false with a reason if an export has a bad line. The caller frees both results. */
 bool positions_select_group(const char *text, const char *group, bool expected, char **ret, char **ret_why);
-/* Parses lines that fit both forms as an export, without regard to their groups. Returns false if a line is bad. */
+/* Parses lines of GROUP,TOPIC,PARTITION,OFFSET, and ignores their groups. Returns false if a line is bad. */
 bool positions_from_export(struct arena *memory, const char *text, position_list *ret);
 /* Parses the JSON of kafka-delete-records.sh. */
 bool positions_from_json(struct arena *memory, const char *text, position_list *ret, char **ret_why);

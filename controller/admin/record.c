@@ -36,7 +36,8 @@ static void add_lines(GPtrArray *lines, const char *before, const GPtrArray *ite
     }
 }
 
-static void add_named(GPtrArray *lines, const struct record *r, const char *before, GHashTable *names, const char *note)
+static void add_lines_with_names(
+        GPtrArray *lines, const struct record *r, const char *before, GHashTable *names, const char *note)
 {
     g_autoptr(GPtrArray) sorted = text_sorted_keys(names), heads = g_ptr_array_new_with_free_func(g_free);
     add_lines(heads, before, r->changes, note);
@@ -44,27 +45,27 @@ static void add_named(GPtrArray *lines, const struct record *r, const char *befo
         add_lines(lines, heads->pdata[i], sorted, ")");
 }
 
-static GPtrArray *describe(const struct record *r, enum txn_fate fate)
+static GPtrArray *describe_changes(const struct record *r, enum txn_fate fate)
 {
     GPtrArray *lines = g_ptr_array_new_with_free_func(g_free);
     bool whole = fate == TXN_COMMITTED;
     GHashTable *unknown = r->applied || r->in_doubt ? r->unknown : r->done;
     if ((whole || r->applied) && g_hash_table_size(r->done) > 0)
-        add_named(lines, r, "", r->done, whole ? " (" : " in part (");
+        add_lines_with_names(lines, r, "", r->done, whole ? " (" : " in part (");
     else if (whole || r->applied)
         add_lines(lines, "", r->changes, whole ? "" : " in part");
     if (!r->in_doubt && fate != TXN_IN_DOUBT)
         return lines;
     if (g_hash_table_size(unknown) > 0)
-        add_named(lines, r, "may have ", unknown, " (the outcome is unknown for ");
+        add_lines_with_names(lines, r, "may have ", unknown, " (the outcome is unknown for ");
     else
         add_lines(lines, "may have ", r->changes, " (the outcome is unknown)");
     return lines;
 }
 
-static void write_out(struct record *r, enum txn_fate fate)
+static void write_record(struct record *r, enum txn_fate fate)
 {
-    g_autoptr(GPtrArray) lines = describe(r, fate);
+    g_autoptr(GPtrArray) lines = describe_changes(r, fate);
     g_autoptr(GString) script = g_string_new("\n");
     const char *command = strlen(r->command) <= MAX_COMMAND ? r->command : "see .state/undo";
     g_autofree char *consent = r->confirmed ? g_strdup_printf(", confirmed by user %u", (unsigned)r->confirmer) : NULL;
@@ -78,7 +79,8 @@ static void write_out(struct record *r, enum txn_fate fate)
     }
     if (lines->len == 0)
         return;
-    /* If the outcome is unknown, the step of the previous write may still be needed. */
+    /* The undo step of a config's previous write is replaced only if the outcome of this write is known. Otherwise that
+     * step may still be needed. */
     bool is_certain = fate == TXN_COMMITTED && !r->in_doubt;
     for (guint i = r->parts ? r->parts->len : 0; i-- > 0;) { /* The script has the newest steps first. */
         struct part_steps *part = r->parts->pdata[i];
@@ -95,11 +97,11 @@ static void write_out(struct record *r, enum txn_fate fate)
                 r->undo, fate == TXN_COMMITTED || r->applied ? CLUSTER_CHANGED : CLUSTER_MAY_HAVE_CHANGED);
 }
 
-static void end(void *record, enum txn_fate fate)
+static void end_record(void *record, enum txn_fate fate)
 {
     struct record *r = record;
     if (r->command && (r->has_effect || r->alters_cluster))
-        write_out(r, fate);
+        write_record(r, fate);
     record_forget_undo(r);
     g_ptr_array_unref(r->changes);
     g_hash_table_unref(r->done);
@@ -118,7 +120,7 @@ struct record *record_begin(const struct admin *a, struct plan *plan)
             .done = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
             .unknown = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL)};
     plan->record = r;
-    plan_on_end(plan, end, r);
+    plan_on_end(plan, end_record, r);
     return r;
 }
 

@@ -36,8 +36,7 @@ bool tree_node_reread(const struct admin *a, const char *path, struct tree_node 
     return true;
 }
 
-/* This polls, because Kafka does not announce that a broker has applied a change. If `topics` is not NULL, only those
- * topics are read. */
+/* This polls, because Kafka does not announce that a broker has applied a change. */
 void admin_await_topics(const struct admin *a, const char *path, GPtrArray *topics, tree_shows *shows, const void *arg,
         struct plan *plan)
 {

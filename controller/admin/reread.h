@@ -1,6 +1,5 @@
 #pragma once
-/* Refreshes a polled tree before an operation, and afterwards waits until it shows the change. These functions
- * block. */
+/* Refreshes a polled tree before an operation, and afterwards waits until it shows the change. All functions block. */
 #include "controller/admin/write.h"
 
 /* Calls query_reread(). If that fails, it refuses the plan and returns false. */

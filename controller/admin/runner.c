@@ -14,7 +14,7 @@ static bool run_step(operation_step *step, const struct admin *a, void *op, stru
     return plan->type == PLAN_TXN;
 }
 
-/* A refusal replaces the plan's warnings. They still apply to the part that was done, so they are logged. */
+/* Logs the warnings that a refusal has replaced in the plan, because they still apply to the part that was done. */
 static void log_warnings(const struct admin *a, const char *warnings)
 {
     g_auto(GStrv) lines = g_strsplit(warnings ? warnings : "", "\n", -1);
@@ -22,10 +22,10 @@ static void log_warnings(const struct admin *a, const char *warnings)
         journal_error(a->errors, 0, "/", "%s", *line);
 }
 
-/* Runs the steps for -o confirm. confirm.c decides about a plan only when it is complete, which is too late for an
- * operation that takes effect in `execute`. Such an operation is therefore stopped here if the write is held. */
-static void review(const struct admin *a, const struct operation *type, const struct operation_way *way, void *op,
-        struct plan *plan)
+/* Runs the steps for -o confirm. confirm/confirm.c decides about a plan only when it is complete, which is too late for
+ * an operation that takes effect in `execute`. Such an operation is therefore stopped here if the write is held. */
+static void run_review_steps(const struct admin *a, const struct operation *type, const struct operation_way *way,
+        void *op, struct plan *plan)
 {
     a->write->review->operations++;
     type->review(a, op, plan);
@@ -42,8 +42,7 @@ static void review(const struct admin *a, const struct operation *type, const st
         plan_refuse_with(plan, EPERM, NULL);
 }
 
-/* Returns whether the transaction only gives nodes the data that they have. */
-static bool only_rewrites(struct mirror *m, const struct txn *txn)
+static bool only_rewrites_same_data(struct mirror *m, const struct txn *txn)
 {
     for (size_t i = 0; i < txn->n_ops; i++) {
         const struct op *op = &txn->ops[i];
@@ -55,7 +54,7 @@ static bool only_rewrites(struct mirror *m, const struct txn *txn)
     return txn->n_ops > 0;
 }
 
-static void run(const struct admin *a, const struct operation *type, void *op, struct plan *plan)
+static void run_steps(const struct admin *a, const struct operation *type, void *op, struct plan *plan)
 {
     bool by_requests = admin_kind(a).polled || (type->in_brokers && admin_kind(a).remote_brokers);
     const struct operation_way *way = by_requests ? &type->requests : &type->znodes;
@@ -70,7 +69,7 @@ static void run(const struct admin *a, const struct operation *type, void *op, s
         return;
     run_step(way->validate, a, op, plan);
     if (a->write->review && plan->type != PLAN_REFUSE)
-        review(a, type, way, op, plan);
+        run_review_steps(a, type, way, op, plan);
     if (plan->type != PLAN_TXN)
         return;
     if (!a->checks_writes) {
@@ -81,7 +80,7 @@ static void run(const struct admin *a, const struct operation *type, void *op, s
     g_autofree char *warnings = g_strdup(plan->reason);
     type->undo(a, op, plan);
     if (run_step(way->execute, a, op, plan)) {
-        if (!by_requests && !way->acts_at_once && only_rewrites(a->mirror, plan->txn))
+        if (!by_requests && !way->acts_at_once && only_rewrites_same_data(a->mirror, plan->txn))
             record_forget_undo(record);
         return;
     }
@@ -103,12 +102,12 @@ static void run(const struct admin *a, const struct operation *type, void *op, s
 void admin_run(const struct admin *a, const struct operation *type, void *op, struct plan *plan)
 {
     if (a->write) {
-        run(a, type, op, plan);
+        run_steps(a, type, op, plan);
         return;
     }
     __attribute__((cleanup(write_end))) struct write_context w;
     const struct admin writing = write_begin(a, &w, NULL, NULL);
-    run(&writing, type, op, plan);
+    run_steps(&writing, type, op, plan);
 }
 
 bool query_refuses(struct query *q, struct plan *plan)
@@ -142,7 +141,7 @@ void outcome_failed(const struct admin *a, struct plan *plan, int err, const cha
     va_end(args);
 }
 
-static void name_in(void *name, void *unused, void *plan)
+static void add_name_to_record(void *name, void *unused, void *plan)
 {
     record_name(plan, name);
 }
@@ -159,7 +158,7 @@ void admin_merge_plans(struct plan *plan, struct plan *more)
         if (record && record->command)
             undo_add(plan, record->command, record->steps);
         if (record)
-            g_hash_table_foreach(record->done, name_in, plan);
+            g_hash_table_foreach(record->done, add_name_to_record, plan);
         g_auto(GStrv) warnings = g_strsplit(more->reason ? more->reason : "", "\n", -1);
         for (char **line = warnings; *line; line++)
             plan_warn(plan, "%s", *line);

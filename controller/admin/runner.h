@@ -14,8 +14,7 @@ struct operation_way {
     operation_step *execute;  /* if NULL, this kind of cluster refuses the operation */
     operation_step *rehearse; /* lets the cluster validate a write that is about to be held; may be NULL */
     /* For a write that is about to be held, adds the warnings that would otherwise appear only when it is executed. It
-     * changes nothing. It is not needed for the warnings of an `execute` that only fills the transaction. May be
-     * NULL. */
+     * changes nothing. An `execute` that only fills the transaction does not need it. May be NULL. */
     operation_step *foresee;
     bool acts_at_once; /* `execute` may take effect before the transaction commits, as requests always do */
 };
@@ -40,8 +39,7 @@ void admin_run(const struct admin *a, const struct operation *type, void *op, st
 /* If the query has failed, moves the failure into the plan as a refusal, and returns true. */
 bool query_refuses(struct query *q, struct plan *plan);
 
-/* Merges `more` into `plan`, which must be a PLAN_TXN, and clears `more`. If `more` is a refusal, `plan` becomes
- * one. */
+/* Merges `more` into `plan`, which must be a PLAN_TXN, and clears `more`. A refusal in `more` refuses `plan` too. */
 void admin_merge_plans(struct plan *plan, struct plan *more);
 
 /* ---- how `execute` reports work that it does outside the transaction ---- */

@@ -84,8 +84,8 @@ static void add_all_partitions(struct expansion *e, const struct topic_info *top
         add_target(e, topic, INT32_MAX, p);
 }
 
-static bool expand(struct query *q, const position_list *positions, const struct group *group, struct inventory *v,
-        target_list *ret)
+static bool expand_positions(struct query *q, const position_list *positions, const struct group *group,
+        struct inventory *v, target_list *ret)
 {
     g_autoptr(GHashTable) taken = g_hash_table_new(g_str_hash, g_str_equal);
     struct expansion e = {q, group, taken, ret};
@@ -107,10 +107,10 @@ static bool expand(struct query *q, const position_list *positions, const struct
     return q->failure.err == 0;
 }
 
-/* ---- from positions to numbers ---- */
+/* ---- from positions to offsets ---- */
 
-/* Reads only the targets' partitions, so that no other one can fail the query. */
-static void read_ends(struct query *q, struct inventory *v, const target_list *targets)
+/* Reads the offsets of only the targets' partitions, so that no other partition can fail the query. */
+static void read_offsets(struct query *q, struct inventory *v, const target_list *targets)
 {
     WIRE_FOREACH (topic, v->topics) {
         int32_t kept = 0;
@@ -127,7 +127,7 @@ static void read_ends(struct query *q, struct inventory *v, const target_list *t
     correct_empty_searches(q, v);
 }
 
-static int64_t number_of(const struct position *position, const struct partition_info *p)
+static int64_t offset_of_position(const struct position *position, const struct partition_info *p)
 {
     if (position->kind == POSITION_OFFSET)
         return position->value;
@@ -136,7 +136,7 @@ static int64_t number_of(const struct position *position, const struct partition
     return position->kind == POSITION_EARLIEST ? p->start : p->end;
 }
 
-static void set_number(
+static void resolve_offset(
         struct query *q, struct target *t, const struct partition_info *p, bool of_group, struct failure unread)
 {
     if (p) {
@@ -156,7 +156,7 @@ static void set_number(
         query_fail(q, EPROTO, "the offsets of %s are unknown", target_name(q, t));
         return;
     }
-    t->offset = number_of(t->position, p);
+    t->offset = offset_of_position(t->position, p);
     bool checked = !t->uncounted;
     if (t->offset < 0 || (checked && (t->offset > t->end || (of_group && t->offset < t->start))))
         query_fail(q, ERANGE,
@@ -214,17 +214,18 @@ bool targets_resolve(const struct admin *a, const position_list *positions, cons
     *ret = (target_list){0};
     if (positions->n == 0)
         return true;
-    if (!expand(q, positions, group, &v, ret))
+    if (!expand_positions(q, positions, group, &v, ret))
         return !query_refuses(q, plan);
     if (!reread_topics(a, ret, plan))
         return false;
-    read_ends(q, &v, ret);
+    read_offsets(q, &v, ret);
     if (group && a->write->review)
         live_find_stalled(q, &v);
     struct failure unread = query_take_failure(q);
     WIRE_FOREACH (t, *ret)
         if (!t->unchanged)
-            set_number(q, t, topic_partition_info(inventory_topic(&v, t->topic), t->partition), group != NULL, unread);
+            resolve_offset(
+                    q, t, topic_partition_info(inventory_topic(&v, t->topic), t->partition), group != NULL, unread);
     warn_of_guesses(q, ret, plan);
     return !query_refuses(q, plan);
 }

@@ -14,7 +14,7 @@ struct target {
     int32_t leader;
     int64_t committed; /* the group's committed offset, or UNKNOWN */
     const char *committed_metadata;
-    bool unchanged;
+    bool unchanged; /* the write would change nothing in this partition */
     bool uncounted; /* a hosted topic without staged offsets, whose range is not checked */
     bool stalled;   /* `end` stands still although producers can write; set only for the review of a group */
     bool is_guess;  /* a clone has guessed the offset for a time; such a target is never `unchanged` */

@@ -107,7 +107,7 @@ const char undo_functions[] =
 
 char *undo_write_command(const char *data, size_t len, const char *redirection, const char *file)
 {
-    /* Shells differ in what echo makes of options and backslashes. */
+    /* Uses echo only for one plain line, because shells differ in how echo treats options and backslashes. */
     bool echoes = len > 1 && data[len - 1] == '\n' && data[0] != '-';
     for (size_t i = 0; echoes && i < len - 1; i++)
         echoes = g_ascii_isprint(data[i]) && data[i] != '\\';

@@ -17,17 +17,18 @@ void undo_require(GString *condition, const char *test, const char *file, const 
 /* Adds the condition that the topic has not been created, deleted or replaced in the meantime. */
 void undo_require_same_topic(GString *condition, struct mirror *m, const char *topic);
 
-/* The script runs `command` if `condition` holds. */
+/* Records a step that runs `command` if `condition` holds. */
 void undo_step(struct plan *plan, const char *condition, const char *command);
-/* Call this after the step that removes a throttle from `file`. The script then says if the file has one at its end. */
+/* Call this after the step that removes a throttle from `file`. The script then warns if the file still has a throttle
+ * when the script ends. */
 void undo_watch_throttle(struct plan *plan, const char *file);
 /* Records the undo of a change to `.state/admin/NAME`. The script keeps the limit until the moves that the script has
  * started are over. */
 void undo_limit(struct plan *plan, const char *name, const char *before, const char *after, bool during_moves);
-/* For a change that the script must not or cannot undo. The script gets only a comment with the reason and `command`,
- * which is NULL if the change cannot be undone. */
+/* Records a change that the script must not or cannot undo. The script gets only a comment with the reason and
+ * `command`, which is NULL if the change cannot be undone. */
 void undo_comment(struct plan *plan, const char *command, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
-/* There is nothing to undo. The write is recorded only if it has some other effect (record.h). */
+/* Notes why there is nothing to undo. The write is recorded only if it has some other effect (record.h). */
 void undo_nothing(struct plan *plan, const char *why);
 /* Adds a command for the log and lines for the script, as they are. */
 void undo_add(struct plan *plan, const char *command, const char *lines);

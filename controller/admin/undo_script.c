@@ -6,7 +6,7 @@
 #include "controller/kafka/dialect.h"
 #include "controller/kafka/lookup.h"
 
-/* There can be a hundred thousand of these, so each is one allocation. */
+/* The undo steps of one change. There can be a hundred thousand of these, so each is one allocation. */
 struct steps {
     GList link;                 /* in `changes` */
     struct config_write *write; /* NULL unless this is the latest write of a config */
@@ -20,7 +20,7 @@ struct undo_script {
     GHashTable *configs; /* the path of a config -> the struct steps of its latest write */
     const struct steps *latest_config;
     size_t bytes, max_bytes, dropped;
-    uint64_t n_changes; /* that are certain, and have not been restored */
+    uint64_t n_changes; /* counts the changes that are certain and have not been restored */
     bool may_have_changed;
 };
 
@@ -33,7 +33,7 @@ static struct steps *steps_new(enum undo_kind kind, const char *text, struct con
     return steps;
 }
 
-/* Inserts them after `newer`, or as the newest if that is NULL. */
+/* Inserts the steps after `newer`, or as the newest if `newer` is NULL. */
 static void insert_steps(struct undo_script *s, GList *newer, struct steps *steps)
 {
     g_queue_insert_after_link(&s->changes, newer, &steps->link);
@@ -261,7 +261,7 @@ static GString *script_head(struct mirror *m)
     return out;
 }
 
-/* With the lock. */
+/* The caller holds the lock. */
 static GString *script_tail(const struct undo_script *s, const char *last_step)
 {
     GString *out = g_string_new(NULL);

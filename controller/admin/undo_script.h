@@ -18,7 +18,7 @@ enum undo_kind {
 };
 
 /* One write of a config file. The script keeps this for the latest write of each file, so that the next write of the
- * same key can take over its step. The script then never passes through a value that was corrected. */
+ * same key can replace its step. The script then restores the first value directly, and skips those in between. */
 struct config_write {
     char *path;
     char *result;      /* a digest of the topic's id and the file's keys after the write */
@@ -42,7 +42,7 @@ void undo_script_add(struct undo_script *s, enum undo_kind kind, const char *ste
  * `first`. */
 bool undo_script_find_step(
         struct undo_script *s, const char *path, const char *key, const char *state, bool of_all, char **ret_first);
-/* No later write is merged with the latest one of this config. Its steps stay. */
+/* Prevents merging a later write with the latest write of this config, whose steps stay in the script. */
 void undo_script_forget_config(struct undo_script *s, const char *path);
 /* Returns whether the script has a step that is more than a comment. */
 bool undo_script_has_commands(struct undo_script *s);
@@ -51,8 +51,8 @@ bool undo_script_mentions(struct undo_script *s, const char *text);
 /* The combined effect of all recorded writes on the cluster. */
 enum cluster_change { CLUSTER_UNCHANGED, CLUSTER_MAY_HAVE_CHANGED, CLUSTER_CHANGED };
 void undo_script_note_change(struct undo_script *s, enum cluster_change change);
-/* A removed file has its old value again, so its removal no longer counts. */
+/* Notes that a removed file has its old value again, so that its removal no longer counts as a change. */
 void undo_script_note_restoration(struct undo_script *s);
 enum cluster_change undo_script_change(struct undo_script *s);
-/* The script runs `last_step`, which may be NULL, if all its other steps have succeeded. */
+/* Returns the script. It runs `last_step`, which may be NULL, if all its other steps have succeeded. */
 struct bytes *undo_script_text(struct undo_script *s, struct mirror *m, const char *last_step);

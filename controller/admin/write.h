@@ -8,14 +8,14 @@ struct write_context {
     const struct request *request; /* the file operation; NULL for a client of the hosted brokers */
     struct query *query;           /* the write's deadline, and what it has read so far */
     struct review *review;         /* NULL if the write cannot be held */
-    GArray *started; /* struct reassignment_entry: the moves that the transaction starts; NULL if not known */
-    bool has_prepared;
-    bool has_notifications;   /* an operation has added those for its configs to the transaction */
+    GArray *started;          /* struct reassignment_entry: the moves that the transaction starts; NULL if not known */
+    bool has_prepared;        /* write_prepare_connections() has nothing left to do */
+    bool has_notifications;   /* an operation has already added its config change notifications to the transaction */
     unsigned deletion_pauses; /* how often writer_outwait_deletion() has slept */
     int64_t throttled_ms;     /* until when the controller mutation quota delays requests, or 0 if it never has */
     bool is_step;             /* see write_begin_step() */
 
-    /* These spare a write of many topics the same work for each. */
+    /* These cache results, so that a write of many topics does not compute them again for each topic. */
     struct expected_usage usage;
     struct broker_choice broker_choice;
     struct topic_readers *readers; /* NULL until its first use */
@@ -27,9 +27,9 @@ struct write_context {
 /* Initializes `w`, and returns a copy of `shared` that points to it. The write's operations run with that copy. */
 struct admin write_begin(
         const struct admin *shared, struct write_context *w, const struct request *request, struct review *review);
-/* Begins a write that previews or makes one step of a whole directory (controller/repository). The caller has just read
- * the tree, and reads it again after the last step, so the operations do neither. Each request has its own deadline. A
- * protected key is no reason to refuse, because somebody reviews the directory. */
+/* Begins a write for one step of --diff or --apply (repository/repository.h). The caller has just read the tree, and
+ * reads it again after the last step, so the operations do neither. Each request has its own deadline. The guard
+ * against changing a protected key is off, because somebody reviews the directory. */
 struct admin write_begin_step(const struct admin *shared, struct write_context *w);
 /* On a polled cluster, starts to open the connection for the change, so that this overlaps with the write's reads. It
  * does not wait. */

@@ -34,7 +34,8 @@ Request *writer_api_versions(const struct admin *a)
     return response && response->ErrorCode == KERR_NONE ? g_steal_pointer(&r) : NULL;
 }
 
-static void fail(const struct admin *a, const Request *r, bool unknown, const char *subject, struct plan *plan)
+static void report_failure(
+        const struct admin *a, const Request *r, bool unknown, const char *subject, struct plan *plan)
 {
     const char *uncertainty = "";
     if (unknown && r->err == error_meaning(r->error_if_repeated).err) {
@@ -58,7 +59,7 @@ static bool may_answer_repetition(const Request *r, const struct result *result)
 
 /* Stores the result's error in `r`. Returns true if the change may have been applied despite the error. A transient
  * error of that kind is reported as a timeout. */
-static bool check(Request *r, const struct result *result)
+static bool take_error(Request *r, const struct result *result)
 {
     request_check(r, result->code, result->message);
     bool unknown = error_meaning(result->code).effect == EFFECT_UNKNOWN;
@@ -80,21 +81,21 @@ GArray *writer_call(
     bool of_whole = first && !first->item;
     if (r->response && !of_whole && results->len >= n)
         return results;
-    bool unknown = r->response ? check(r, of_whole ? first : &incomplete) : r->question.sent;
+    bool unknown = r->response ? take_error(r, of_whole ? first : &incomplete) : r->question.sent;
     for (size_t i = 0; unknown && i < n; i++)
         outcome_unknown(plan, names ? names[i] : NULL);
-    fail(a, r, unknown, r->question.sent || r->response ? NULL : "not sent", plan);
+    report_failure(a, r, unknown, r->question.sent || r->response ? NULL : "not sent", plan);
     return g_array_set_size(results, 0);
 }
 
 bool writer_result(const struct admin *a, Request *r, const struct result *result, const char *name, struct plan *plan)
 {
-    bool unknown = check(r, result);
+    bool unknown = take_error(r, result);
     const char *hint = error_meaning(result->code).hint;
     if (unknown)
         outcome_unknown(plan, name);
     if (r->err != 0)
-        fail(a, r, unknown, name, plan);
+        report_failure(a, r, unknown, name, plan);
     else if (result->code == KERR_NONE)
         outcome_done(plan, name);
     else if (hint)
@@ -102,20 +103,20 @@ bool writer_result(const struct admin *a, Request *r, const struct result *resul
     return r->err == 0;
 }
 
-static char *name_of(const struct result *result)
+static char *result_name(const struct result *result)
 {
     return result->partition >= 0 ? partition_name(result->topic, result->partition) : g_strdup(result->topic);
 }
 
-static void fail_alike(const struct admin *a, Request *r, const GArray *results, const struct result *first,
-        const struct error_advice *advice, struct plan *plan)
+static void report_failures_with_code(const struct admin *a, Request *r, const GArray *results,
+        const struct result *first, const struct error_advice *advice, struct plan *plan)
 {
     enum { MAX_NAMED = 10 };
-    bool unknown = check(r, first);
+    bool unknown = take_error(r, first);
     g_autoptr(GString) subject = g_string_new(NULL);
     guint n = 0;
     for (const struct result *result = first; result < &g_array_index(results, struct result, results->len); result++) {
-        g_autofree char *name = result->code == first->code ? name_of(result) : NULL;
+        g_autofree char *name = result->code == first->code ? result_name(result) : NULL;
         if (unknown && result->code == first->code)
             outcome_unknown(plan, name);
         if (name && n++ < MAX_NAMED)
@@ -127,7 +128,7 @@ static void fail_alike(const struct admin *a, Request *r, const GArray *results,
         advice++;
     g_autofree char *why = r->why;
     r->why = g_strconcat(why, advice->text ? ": " : NULL, advice->text, NULL);
-    fail(a, r, unknown, n > 0 ? subject->str : NULL, plan);
+    report_failure(a, r, unknown, n > 0 ? subject->str : NULL, plan);
 }
 
 void writer_results(
@@ -136,11 +137,11 @@ void writer_results(
     g_autoptr(GHashTable) codes = g_hash_table_new(NULL, NULL);
     for (guint i = 0; i < results->len; i++) {
         const struct result *result = &g_array_index(results, struct result, i);
-        g_autofree char *name = name_of(result);
+        g_autofree char *name = result_name(result);
         if (result->code == KERR_NONE)
             outcome_done(plan, name);
         else if (g_hash_table_add(codes, GINT_TO_POINTER(result->code)))
-            fail_alike(a, r, results, result, advice, plan);
+            report_failures_with_code(a, r, results, result, advice, plan);
     }
 }
 
@@ -195,17 +196,17 @@ struct route writer_validation_route(const struct admin *a, int32_t broker)
 
 void writer_refuse_unvalidated(const struct admin *a, const Request *r, struct plan *plan)
 {
-    fail(a, r, false, "nothing was changed, because it is unknown whether the value is valid", plan);
+    report_failure(a, r, false, "nothing was changed, because it is unknown whether the value is valid", plan);
 }
 
 void writer_judge_validation(
         const struct admin *a, Request *r, const struct result *result, const char *name, struct plan *plan)
 {
-    check(r, result ? result : &incomplete);
+    take_error(r, result ? result : &incomplete);
     if (r->err == EIO) /* a validator has thrown an exception */
         r->err = EINVAL;
     if (r->err != 0)
-        fail(a, r, false, name, plan);
+        report_failure(a, r, false, name, plan);
 }
 
 static void validate(const struct admin *a, int32_t broker, Request *r, size_t n, bool named, struct plan *plan)
