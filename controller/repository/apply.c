@@ -20,12 +20,10 @@ struct run {
     struct changes *changes;
     const struct apply_hooks *hooks;
     struct complaints *complaints;
-    GPtrArray *completed; /* These changes have not been reported yet. */
+    GPtrArray *completed; /* These changes are complete, but have not been passed to hooks->sent() yet. */
     guint steps_left;
     bool has_sent, is_stale;
 };
-
-/* ---- progress ---- */
 
 static void count_step(struct run *r, struct difference *d)
 {
@@ -51,16 +49,14 @@ static void end_request(struct run *r)
     g_ptr_array_set_size(r->completed, 0);
 }
 
-static bool may_go_on(struct run *r)
+static bool may_continue(struct run *r)
 {
     if (r->complaints->errors == 0 && *r->hooks->is_interrupted)
         complain(r->complaints, NULL, "stopped because of the signal");
     return r->complaints->errors == 0;
 }
 
-/* ---- other clients ---- */
-
-/* The differences borrow `current`. */
+/* A new comparison of the directory with the cluster. The differences borrow `current`. */
 struct rereading {
     struct complaints complaints;
     GHashTable *current;
@@ -104,7 +100,7 @@ static char *take_failure(struct rereading *now)
 
 /* Kafka has no conditional writes. So after a wait, this checks that the changes which have not begun are still those
  * of the preview. */
-static void check_unchanged(struct run *r)
+static void check_preview_is_current(struct run *r)
 {
     __attribute__((cleanup(rereading_clear))) struct rereading now = reread(r, /* is_last= */ false);
     g_autofree char *failure = take_failure(&now);
@@ -132,19 +128,21 @@ static void check_unchanged(struct run *r)
     r->is_stale = changed->len > 0;
 }
 
-/* Waits for the mutation quota, and returns whether the next request may be sent. */
-static bool get_ready(struct run *r, bool has_waited)
+/* Waits for the mutation quota, and returns whether the next request may be sent. After a wait, here or in the caller
+ * (`has_waited`), it checks for other clients' changes. */
+static bool wait_until_ready(struct run *r, bool has_waited)
 {
-    if (may_go_on(r) && changes_announce_wait(r->changes) > 0)
+    if (may_continue(r) && changes_announce_wait(r->changes) > 0)
         has_waited = true;
-    while (may_go_on(r) && monotonic_ms() < r->changes->throttled_ms)
+    while (may_continue(r) && monotonic_ms() < r->changes->throttled_ms)
         g_usleep(PAUSE_US);
-    if (has_waited && may_go_on(r))
-        check_unchanged(r);
-    return may_go_on(r);
+    if (has_waited && may_continue(r))
+        check_preview_is_current(r);
+    return may_continue(r);
 }
 
-/* The changes can have taken away this user's permission to read. Kafka has acknowledged them all the same. */
+/* Complains of each change that the cluster does not show in the end. A failed reading is only a warning, because Kafka
+ * has acknowledged the changes, and they may have removed this user's permission to read. */
 static void check_result(struct run *r)
 {
     __attribute__((cleanup(rereading_clear))) struct rereading now = reread(r, /* is_last= */ true);
@@ -160,8 +158,6 @@ static void check_result(struct run *r)
     }
 }
 
-/* ---- requests ---- */
-
 static void apply_acls(struct run *r, enum acl_phase phase)
 {
     __attribute__((cleanup(write_end))) struct write_context write;
@@ -169,7 +165,7 @@ static void apply_acls(struct run *r, enum acl_phase phase)
     const GPtrArray *steps = r->changes->acls.phases[phase];
     g_autofree char *failure = NULL;
     guint limit = phase == ADD_FIRST_OF_CLUSTER ? G_MAXUINT : FIRST_ENTRIES;
-    for (guint next = 0; !failure && next < steps->len && get_ready(r, /* has_waited= */ false);) {
+    for (guint next = 0; !failure && next < steps->len && wait_until_ready(r, /* has_waited= */ false);) {
         g_autoptr(GPtrArray) batch = g_ptr_array_new();
         for (guint n = 0; next < steps->len && n < limit; next++) {
             n += ((const struct acl_step *)steps->pdata[next])->entries->len;
@@ -186,13 +182,13 @@ static void apply_acls(struct run *r, enum acl_phase phase)
         }
         end_request(r);
     }
-    if (!failure && steps->len > 0 && r->steps_left > 0 && may_go_on(r))
+    if (!failure && steps->len > 0 && r->steps_left > 0 && may_continue(r))
         failure = acl_batch_await(&a, steps);
     if (failure)
         complain(r->complaints, NULL, "%s", failure);
 }
 
-/* Sends the first parts of the queue, and leaves those in it that the mutation quota has delayed. */
+/* Sends the first parts of the queue, and puts back those that were not applied, as after a mutation quota error. */
 static void send_parts(struct run *r, GQueue *waiting)
 {
     __attribute__((cleanup(write_end))) struct write_context write;
@@ -235,9 +231,7 @@ static void send_quota(struct run *r, struct difference *d)
     end_request(r);
 }
 
-/* ---- the whole ---- */
-
-static void report_rest(const struct run *r)
+static void report_unapplied(const struct run *r)
 {
     guint made = 0, all = 0;
     for (guint i = 0; i < r->changes->differences->len; i++) {
@@ -273,16 +267,16 @@ enum apply_result changes_apply(
         }
     }
 
-    if (!get_ready(&r, has_waited)) {
+    if (!wait_until_ready(&r, has_waited)) {
         complain(c, NULL, "nothing was changed");
         return r.is_stale ? APPLY_STALE : APPLY_FAILED;
     }
     apply_acls(&r, ADD_DENY);
     apply_acls(&r, ADD_FIRST_OF_CLUSTER);
     apply_acls(&r, ADD_ALLOW);
-    for (guint i = 0; topics.waiting.length > 0 && get_ready(&r, i == 0 && r.has_sent); i++)
+    for (guint i = 0; topics.waiting.length > 0 && wait_until_ready(&r, i == 0 && r.has_sent); i++)
         send_parts(&r, &topics.waiting);
-    for (guint i = 0; i < quotas->len && get_ready(&r, i == 0 && r.has_sent); i++)
+    for (guint i = 0; i < quotas->len && wait_until_ready(&r, i == 0 && r.has_sent); i++)
         send_quota(&r, quotas->pdata[i]);
     apply_acls(&r, REMOVE_ALLOW);
     apply_acls(&r, REMOVE_DENY);
@@ -290,6 +284,6 @@ enum apply_result changes_apply(
         check_result(&r);
     if (c->errors == 0)
         return APPLY_DONE;
-    report_rest(&r);
+    report_unapplied(&r);
     return APPLY_FAILED;
 }

@@ -17,6 +17,6 @@ enum apply_result {
     APPLY_FAILED
 };
 
-/* `has_waited` means that the preview has taken long. It blocks. */
+/* This blocks. With `has_waited`, the preview is old, so it first checks that the cluster has not changed since. */
 enum apply_result changes_apply(
         struct changes *changes, bool has_waited, const struct apply_hooks *hooks, struct complaints *c);

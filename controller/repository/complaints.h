@@ -2,16 +2,16 @@
 /* Collects errors and warnings, so that the user learns of all faults at once. Pure. */
 #include <glib.h>
 
-/* A zeroed one is empty. */
+/* A zeroed struct has no complaints. */
 struct complaints {
     GHashTable *by_cause;
     GQueue all;
     guint errors;
 };
 
-/* Subjects with the same cause share one line. `subject` may be NULL. */
+/* These add an error and a warning. Subjects with the same message share one line. `subject` may be NULL. */
 void complain(struct complaints *c, const char *subject, const char *fmt, ...) G_GNUC_PRINTF(3, 4);
 void complaints_warn(struct complaints *c, const char *subject, const char *fmt, ...) G_GNUC_PRINTF(3, 4);
-/* Removes the lines (char *) and returns them. `errors` goes on counting. */
+/* Removes the complaints, and returns them as lines (char *). It does not reset `errors`. */
 GPtrArray *complaints_take(struct complaints *c);
 void complaints_clear(struct complaints *c);

@@ -18,8 +18,8 @@ static bool is_ignored(const struct comparison_scope *s, const char *path)
     return ignored_paths_have(s->repository->ignored, label);
 }
 
-/* Returns whether a definition below this directory can matter. */
-static bool needs(const struct comparison_scope *s, const char *top)
+/* Returns whether any definition below the znode `top` is compared or saved. */
+static bool needs_subtree(const struct comparison_scope *s, const char *top)
 {
     const struct repository *r = s->repository;
     if (strcmp(top, PART_TOPICS) == 0)
@@ -35,31 +35,29 @@ static bool needs(const struct comparison_scope *s, const char *top)
 unsigned current_parts(const struct comparison_scope *s)
 {
     unsigned parts = SCOPE_TOPICS;
-    if (needs(s, PART_TOPICS))
+    if (needs_subtree(s, PART_TOPICS))
         parts |= SCOPE_TOPIC_CONFIGS;
-    if (needs(s, "/config"))
+    if (needs_subtree(s, "/config"))
         parts |= SCOPE_QUOTAS;
-    if (needs(s, "/kafka-acl") || needs(s, "/kafka-acl-extended"))
+    if (needs_subtree(s, "/kafka-acl") || needs_subtree(s, "/kafka-acl-extended"))
         parts |= SCOPE_ACLS;
     return parts;
 }
-
-/* ---- what the poll has left out ---- */
 
 static bool lacks_authorizer(const struct omission *o)
 {
     return o->err == EOPNOTSUPP && strstr(o->why, kafka_error_name(KERR_SECURITY_DISABLED));
 }
 
-static void judge_omission(const struct comparison_scope *s, const struct omission *o, struct complaints *c)
+static void complain_if_needed(const struct comparison_scope *s, const struct omission *o, struct complaints *c)
 {
     const char *const of_freshness[] = {REASSIGN_PARTITIONS, "/controller", OMITTED_LATEST, NULL};
     const char *topic = path_child_of(o->subject, PART_TOPICS);
     bool is_needed = false;
     if (topic)
-        is_needed = needs(s, PART_TOPICS) && !is_ignored(s, o->subject) && !lookup_is_internal(topic);
+        is_needed = needs_subtree(s, PART_TOPICS) && !is_ignored(s, o->subject) && !lookup_is_internal(topic);
     else if (*o->subject == '/')
-        is_needed = needs(s, o->subject) && !lacks_authorizer(o);
+        is_needed = needs_subtree(s, o->subject) && !lacks_authorizer(o);
     if (is_needed)
         complain(c, o->subject + 1, "cannot be read: %s%s", o->why, o->err == ETIMEDOUT ? "" : IGNORE_IT);
     else if (strcmp(o->subject, OMITTED_ACLS) == 0 || strcmp(o->subject, OMITTED_QUOTAS) == 0)
@@ -75,10 +73,8 @@ static void check_omissions(const struct comparison_scope *s, struct complaints 
     if (!omissions)
         complain(c, NULL, "the cluster does not respond");
     for (guint i = 0; omissions && i < omissions->len; i++)
-        judge_omission(s, omissions->pdata[i], c);
+        complain_if_needed(s, omissions->pdata[i], c);
 }
-
-/* ---- topics ---- */
 
 static void add_topic(
         const struct comparison_scope *s, const char *name, GHashTable *targets, GHashTable *all, struct complaints *c)
@@ -101,7 +97,8 @@ static void add_topic(
         complaints_warn(c, d->label, "the moves are unknown, so the replication factor may count old and new replicas");
 }
 
-/* A list of all topics leaves out the hidden ones, so only a request by name shows that a topic does not exist. */
+/* Checks that the topics in `missing` (name -> origin) do not exist. Metadata for all topics omits those that ACLs
+ * hide, so only a request by name proves absence. */
 static void check_absence(const struct comparison_scope *s, GHashTable *missing, struct complaints *c)
 {
     AUTO_QUERY q;
@@ -138,21 +135,19 @@ bool current_warn_of_hidden(const struct comparison_scope *s, struct complaints 
 {
     AUTO_QUERY q;
     query_init(&q, s->admin->readers, "/");
-    if (!needs(s, PART_TOPICS) || check_topic_access(&q) != TOPICS_MAY_BE_HIDDEN)
+    if (!needs_subtree(s, PART_TOPICS) || check_topic_access(&q) != TOPICS_MAY_BE_HIDDEN)
         return false;
     complaints_warn(c, NULL, "%s%s", q.failure.err == EACCES ? "" : "topics may be hidden: ", q.failure.why);
     return true;
 }
 
-/* ---- quotas and ACLs ---- */
-
-static void add_below(const struct comparison_scope *s, const char *parent, GHashTable *all)
+static void add_quotas_or_acls(const struct comparison_scope *s, const char *parent, GHashTable *all)
 {
     g_autoptr(GPtrArray) names = mirror_children(s->admin->mirror, parent);
     for (guint i = 0; names && i < names->len; i++) {
         g_autofree char *path = path_join(parent, names->pdata[i]);
         g_autoptr(Bytes) data = lookup_data(s->admin->mirror, path);
-        add_below(s, path, all);
+        add_quotas_or_acls(s, path, all);
         if (!data || is_ignored(s, path))
             continue;
         struct definition *d = definitions_add(all, path);
@@ -165,7 +160,7 @@ static void add_below(const struct comparison_scope *s, const char *parent, GHas
     }
 }
 
-/* `old` may be NULL. */
+/* Complains of ACLs that this cluster cannot apply. `old` is the cluster's definition, and may be NULL. */
 static void check_acl_file(
         const struct admin *a, const struct definition *wanted, const struct definition *old, struct complaints *c)
 {
@@ -180,8 +175,6 @@ static void check_acl_file(
                     text_clip(acl->principal));
     }
 }
-
-/* ---- everything ---- */
 
 static void check_wanted(const struct comparison_scope *s, GHashTable *all, struct complaints *c)
 {
@@ -203,13 +196,13 @@ GHashTable *current_read(const struct comparison_scope *s, struct complaints *c)
     GHashTable *all = definitions_new();
     g_autoptr(GHashTable) targets = admin_move_targets(s->admin);
     g_autoptr(GPtrArray) parents = definition_parents();
-    g_autoptr(GPtrArray) topics = needs(s, PART_TOPICS) ? mirror_children(s->admin->mirror, PART_TOPICS) : NULL;
+    g_autoptr(GPtrArray) topics = needs_subtree(s, PART_TOPICS) ? mirror_children(s->admin->mirror, PART_TOPICS) : NULL;
     check_omissions(s, c);
     for (guint i = 0; topics && i < topics->len; i++)
         add_topic(s, topics->pdata[i], targets, all, c);
     for (guint i = 0; i < parents->len; i++)
-        if (needs(s, parents->pdata[i]))
-            add_below(s, parents->pdata[i], all);
+        if (needs_subtree(s, parents->pdata[i]))
+            add_quotas_or_acls(s, parents->pdata[i], all);
     if (c->errors == 0)
         check_wanted(s, all, c);
     return all;
@@ -221,7 +214,7 @@ GHashTable *current_reread(const struct comparison_scope *s, struct complaints *
     query_init(&q, s->admin->readers, "/");
     unsigned parts = current_parts(s);
     g_autofree char *why = NULL;
-    /* The poll of the topics brings the configs only of new ones. */
+    /* A poll of the topics reads the configs only of new topics, so those of the `known` ones are read separately. */
     g_autoptr(GPtrArray) paths = text_sorted_keys(s->wanted), known = g_ptr_array_new_with_free_func(g_free);
     for (guint i = 0; i < paths->len; i++)
         if (path_is_under(paths->pdata[i], PART_TOPICS) && mirror_exists(q.tree, paths->pdata[i]))

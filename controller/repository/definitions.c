@@ -66,8 +66,6 @@ void definition_set_acls(struct definition *d, GArray *acls)
     d->acls = acls;
 }
 
-/* ---- names ---- */
-
 static char *path_in_mount(const char *path)
 {
     g_autofree char *file = name_encode_path(path + 1);
@@ -82,7 +80,8 @@ char *definition_label(const char *path)
     return g_string_free(label, FALSE);
 }
 
-/* Anybody who may name a group could otherwise put a .gitignore or .gitattributes into the repository. */
+/* definition_file() escapes these names. Otherwise anybody who may name a group could put a .gitignore or
+ * .gitattributes into the repository. */
 static bool is_special_to_git(const char *name)
 {
     return g_ascii_strncasecmp(name, ".git", 4) == 0;

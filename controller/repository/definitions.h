@@ -2,8 +2,8 @@
 /*
  * A definition is one topic, quota or ACL resource, as a directory or a cluster has it. Pure.
  *
- * It has three names. Its path is that of its znode. Its label is the PATH that users see and ignore. A quota or an ACL
- * resource also has a file, which is relative to the directory.
+ * It has up to three names. Its path is that of its znode. Its label is the PATH that --diff prints and .kafkafsignore
+ * matches. A quota or an ACL resource also has a file, which is relative to the directory.
  */
 #include "controller/kafka/acl.h"
 #include "controller/readers/topic_definition.h"
@@ -17,7 +17,7 @@ enum definition_type { DEFINES_TOPIC, DEFINES_QUOTA, DEFINES_ACLS };
 struct definition {
     enum definition_type type;
     char *path, *label;
-    char *origin;               /* This is where the directory has it, for errors. A cluster's has NULL. */
+    char *origin;               /* This names its file in errors. It is NULL for the cluster's definitions. */
     struct topic_counts counts; /* A count that the file leaves out is 0. */
     GHashTable *config;         /* char* -> char*; NULL if a topic's config is left out or was not needed */
     GArray *acls;               /* struct acl, sorted and without repetitions */

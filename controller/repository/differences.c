@@ -8,12 +8,10 @@
 
 const char *const difference_kinds[N_DIFFERENCE_KINDS] = {"risky", "change", "manual"};
 
-/* The last digits of an ID depend only on the new value. So they show later whether the change has been made. */
+/* The last digits of an ID depend on the new value but not the old, so they show later whether the change was made. */
 enum { RESULT_DIGITS = 6 };
 
-/* ---- values ---- */
-
-/* Kafka keeps each quota as a double. */
+/* Returns the config with each value in one standard spelling. A quota is printed as the double that Kafka stores. */
 static GHashTable *canonical_config(const struct dialect *dialect, const struct definition *d)
 {
     GHashTable *config = config_pairs(NULL);
@@ -30,9 +28,9 @@ static GHashTable *canonical_config(const struct dialect *dialect, const struct 
     return config;
 }
 
-/* Returns one text for all spellings of a definition, which is empty for NULL. It has no replication factor, because
- * during a move that depends on what the user may see. */
-static char *value_of(const struct dialect *dialect, const struct definition *d)
+/* Returns a text that is the same for all spellings of a definition, and empty for NULL. It omits the replication
+ * factor, because during a move the factor depends on what the user may see. */
+static char *canonical_text(const struct dialect *dialect, const struct definition *d)
 {
     GString *text = g_string_new(NULL);
     g_autoptr(GHashTable) config = canonical_config(dialect, d);
@@ -50,17 +48,18 @@ static char *value_of(const struct dialect *dialect, const struct definition *d)
     return g_string_free(text, FALSE);
 }
 
-/* A field that the file leaves out stays as it is. */
-static char *value_after(const struct dialect *dialect, const struct definition *old, const struct definition *wanted)
+/* Returns canonical_text() for the state after the change. A field that the file leaves out keeps its old value. */
+static char *canonical_text_after(
+        const struct dialect *dialect, const struct definition *old, const struct definition *wanted)
 {
     if (!old || !wanted)
-        return value_of(dialect, wanted);
+        return canonical_text(dialect, wanted);
     struct definition merged = *wanted;
     if (merged.counts.partitions == 0)
         merged.counts.partitions = old->counts.partitions;
     if (!merged.config)
         merged.config = old->config;
-    return value_of(dialect, &merged);
+    return canonical_text(dialect, &merged);
 }
 
 static char *digest(const struct cluster_identity *cluster, const char *label, const char *value)
@@ -72,7 +71,7 @@ static char *digest(const struct cluster_identity *cluster, const char *label, c
 bool difference_leads_to(
         const struct cluster_identity *cluster, const char *id, const char *label, const struct definition *current)
 {
-    g_autofree char *value = value_of(&cluster->dialect, current), *result = digest(cluster, label, value);
+    g_autofree char *value = canonical_text(&cluster->dialect, current), *result = digest(cluster, label, value);
     return strlen(id) == ID_DIGITS && strncmp(id + ID_DIGITS - RESULT_DIGITS, result, RESULT_DIGITS) == 0;
 }
 
@@ -87,8 +86,6 @@ GArray *difference_quota_edits(const struct dialect *dialect, const struct diffe
     }
     return edits;
 }
-
-/* ---- comparing ---- */
 
 static void add_manual(GPtrArray *all, const struct definition *old, char *effect)
 {
@@ -105,7 +102,7 @@ static int32_t new_factor(const struct definition *old, const struct definition 
     return old && (factor == old->counts.replication_factor || old->counts.other_factor != 0) ? 0 : factor;
 }
 
-static void compare(const struct cluster_identity *cluster, struct difference d, GPtrArray *all)
+static void add_differences(const struct cluster_identity *cluster, struct difference d, GPtrArray *all)
 {
     const char *name = path_name(d.subject->path);
     if (!d.wanted && d.subject->type == DEFINES_TOPIC) {
@@ -120,8 +117,8 @@ static void compare(const struct cluster_identity *cluster, struct difference d,
                 g_strdup_printf("its partitions have the replication factors %d and %d. To give them all N, run `cp "
                                 ".state/plans/replicas/%s/N admin/reassign_partitions` in a mount",
                         d.old->counts.replication_factor, d.old->counts.other_factor, name));
-    g_autofree char *before = value_of(&cluster->dialect, d.old),
-                    *after = value_after(&cluster->dialect, d.old, d.wanted);
+    g_autofree char *before = canonical_text(&cluster->dialect, d.old),
+                    *after = canonical_text_after(&cluster->dialect, d.old, d.wanted);
     int32_t factor = new_factor(d.old, d.wanted);
     if (strcmp(before, after) == 0 && factor == 0)
         return;
@@ -151,17 +148,15 @@ GPtrArray *differences_find(const struct cluster_identity *cluster, GHashTable *
     gpointer path, d;
     g_hash_table_iter_init(&it, wanted);
     while (g_hash_table_iter_next(&it, &path, &d))
-        compare(cluster, (struct difference){.old = g_hash_table_lookup(current, path), .wanted = d, .subject = d},
-                all);
+        add_differences(cluster,
+                (struct difference){.old = g_hash_table_lookup(current, path), .wanted = d, .subject = d}, all);
     g_hash_table_iter_init(&it, current);
     while (g_hash_table_iter_next(&it, &path, &d))
         if (!g_hash_table_contains(wanted, path))
-            compare(cluster, (struct difference){.old = d, .subject = d}, all);
+            add_differences(cluster, (struct difference){.old = d, .subject = d}, all);
     g_ptr_array_sort(all, compare_paths);
     return all;
 }
-
-/* ---- lines ---- */
 
 static int compare_kinds(const void *a, const void *b)
 {

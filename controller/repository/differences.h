@@ -2,7 +2,8 @@
 /* Compares the definitions of a directory with those of a cluster. Each difference is one line of --diff. Pure. */
 #include "controller/repository/definitions.h"
 
-/* The lines are printed in this order. A change is a difference that is not manual. */
+/* The lines are printed in this order. --apply leaves a manual difference to the user. Every other difference is called
+ * a change. */
 enum difference_kind { KIND_RISKY, KIND_CHANGE, KIND_MANUAL, N_DIFFERENCE_KINDS };
 extern const char *const difference_kinds[N_DIFFERENCE_KINDS];
 
@@ -15,7 +16,7 @@ struct difference {
     const struct definition *subject;      /* This is `wanted`, or else `old`. */
     char *effect;                          /* For a change, it is NULL until the preview. */
 
-    /* These belong to apply.c. */
+    /* apply.c tracks its progress in these fields. */
     guint steps_left;
     bool is_begun, in_doubt;
 };

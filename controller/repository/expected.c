@@ -14,7 +14,7 @@ GPtrArray *expected_parse(const char *file, const char *text, struct complaints 
     for (guint i = 0; lines[i]; i++) {
         g_autoptr(GMatchInfo) match = NULL;
         const char *line = g_strstrip(lines[i]);
-        if (!*line || g_str_has_prefix(line, "kafkafs: ")) /* A pipeline may have kept stderr too. */
+        if (!*line || g_str_has_prefix(line, "kafkafs: ")) /* A CI job may have saved stderr too. */
             continue;
         if (!g_regex_match(form, line, 0, &match)) {
             complain(c, file, "line %u: expected KIND ID PATH: EFFECT, as --diff prints it", i + 1);

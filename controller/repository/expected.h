@@ -3,7 +3,7 @@
 #include "controller/repository/differences.h"
 #include "controller/repository/repository.h"
 
-/* Returns its changes, for the functions below. `file` names the text in complaints. */
+/* Returns the changes that the text lists, for the functions below. `file` names the text in complaints. */
 GPtrArray *expected_parse(const char *file, const char *text, struct complaints *c);
 /* Returns a line (char *) for each change that only one side has, or that has become risky. */
 GPtrArray *expected_mismatches(const GPtrArray *expected, const GPtrArray *differences);

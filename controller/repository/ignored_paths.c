@@ -4,21 +4,21 @@
 #include <string.h>
 #include "controller/repository/definitions.h"
 
-static bool takes_back(const char *pattern)
+static bool is_negated(const char *pattern)
 {
     return *pattern == '!';
 }
 
 static bool matches(const char *pattern, const char *label)
 {
-    return fnmatch(pattern + takes_back(pattern), label, FNM_LEADING_DIR) == 0;
+    return fnmatch(pattern + is_negated(pattern), label, FNM_LEADING_DIR) == 0;
 }
 
-/* This compares only the text before the first wildcard, so it can err towards true. */
+/* This compares only the text before the first wildcard, so it can return true although nothing matches. */
 static bool may_match_below(const char *pattern, const char *directory)
 {
     g_autofree char *prefix = g_strconcat(directory, "/", NULL);
-    const char *text = pattern + takes_back(pattern);
+    const char *text = pattern + is_negated(pattern);
     size_t literal = strcspn(text, "*?[\\");
     if (!text[literal] && literal < strlen(prefix))
         return matches(pattern, directory);
@@ -29,7 +29,7 @@ bool ignored_paths_have(const GPtrArray *patterns, const char *label)
 {
     for (guint i = patterns->len; i-- > 0;)
         if (matches(patterns->pdata[i], label))
-            return !takes_back(patterns->pdata[i]);
+            return !is_negated(patterns->pdata[i]);
     return false;
 }
 
@@ -38,15 +38,16 @@ bool ignored_paths_have_all(const GPtrArray *patterns, const char *directory)
     g_autofree char *prefix = g_strconcat(directory, "/", NULL);
     for (guint i = patterns->len; i-- > 0;) {
         const char *pattern = patterns->pdata[i];
-        if (takes_back(pattern) && may_match_below(pattern, directory))
+        if (is_negated(pattern) && may_match_below(pattern, directory))
             return false;
-        if (!takes_back(pattern) && matches(pattern, g_str_has_suffix(pattern, "*") ? prefix : directory))
+        if (!is_negated(pattern) && matches(pattern, g_str_has_suffix(pattern, "*") ? prefix : directory))
             return true;
     }
     return false;
 }
 
-/* Removes the comment, and the slashes that .gitignore allows around a pattern. A label never has a blank. */
+/* Returns the line's pattern, without a comment and without the slashes that .gitignore allows around a pattern. A
+ * label never has a blank, so a # after a blank begins a comment. */
 static char *pattern_of(char *line)
 {
     for (char *hash = strchr(line, '#'); hash; hash = strchr(hash + 1, '#')) {
@@ -56,10 +57,10 @@ static char *pattern_of(char *line)
         }
     }
     g_strstrip(line);
-    char *text = line + takes_back(line);
+    char *text = line + is_negated(line);
     if (strlen(text) > 1 && g_str_has_suffix(text, "/"))
         text[strlen(text) - 1] = '\0';
-    return g_strconcat(takes_back(line) ? "!" : "", text + (text[0] == '/' && text[1]), NULL);
+    return g_strconcat(is_negated(line) ? "!" : "", text + (text[0] == '/' && text[1]), NULL);
 }
 
 GPtrArray *ignored_paths_parse(const char *file, const char *text, struct complaints *c)

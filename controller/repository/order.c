@@ -9,8 +9,8 @@ static void step_free(void *item)
     g_free(item);
 }
 
-/* Appends the entries of `some` that have this permission, or any for ACL_ANY, and that `except` lacks. Both may be
- * NULL. Returns `to`. */
+/* Appends the entries of `some` that have this permission, or any for ACL_ANY, and that `except` lacks. `some` and
+ * `except` may be NULL. Returns `to`. */
 static GArray *select_entries(GArray *to, const GArray *some, int8_t permission, const GArray *except)
 {
     for (guint i = 0; some && i < some->len; i++) {
@@ -21,7 +21,8 @@ static GArray *select_entries(GArray *to, const GArray *some, int8_t permission,
     return to;
 }
 
-static GArray *entries_of(enum acl_phase phase, const struct acl_resource *r, const GArray *now, const GArray *wanted)
+static GArray *entries_for_phase(
+        enum acl_phase phase, const struct acl_resource *r, const GArray *now, const GArray *wanted)
 {
     GArray *entries = acls_decode(NULL);
     bool are_first = r->type == ACL_RESOURCE_CLUSTER && !now;
@@ -42,7 +43,7 @@ static void add_steps(struct acl_order *order, struct difference *d, const struc
 {
     const GArray *now = d->old ? d->old->acls : NULL;
     for (enum acl_phase phase = 0; phase < N_ACL_PHASES; phase++) {
-        g_autoptr(GArray) entries = entries_of(phase, r, now, d->wanted ? d->wanted->acls : NULL);
+        g_autoptr(GArray) entries = entries_for_phase(phase, r, now, d->wanted ? d->wanted->acls : NULL);
         if (entries->len == 0)
             continue;
         struct acl_step step = {.resource = *r,
@@ -72,7 +73,7 @@ void acl_order_init(struct acl_order *order, const GPtrArray *differences)
         if (d->subject->type == DEFINES_ACLS && acl_resource_of(d->subject->path, &resource))
             add_steps(order, d, &resource);
     }
-    /* The administrator may give up the permission that the other removals need. */
+    /* The resource Cluster comes last, because the administrator may lose the permission for the other removals. */
     g_ptr_array_sort(order->phases[REMOVE_ALLOW], cluster_last);
 }
 

@@ -11,7 +11,7 @@
 /* Topics and quotas come between the additions and the removals. */
 enum acl_phase {
     ADD_DENY,
-    /* A first entry can close the resource Cluster to everybody else, so these must share one request. */
+    /* The first entries of the resource Cluster share one request, because one alone can lock out everybody else. */
     ADD_FIRST_OF_CLUSTER,
     ADD_ALLOW,
     REMOVE_ALLOW,

@@ -11,7 +11,8 @@
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
 
-/* A failed redirection leaves an empty file, which must not revoke anything. */
+/* Returns the text, or NULL after complaining. An empty file is an error, because a failed shell redirection leaves
+ * one, which must not revoke anything. */
 static struct bytes *read_text(const struct repository *r, const char *file, struct complaints *c)
 {
     g_autoptr(Bytes) raw = repository_read(r, file, c);
@@ -42,8 +43,6 @@ static GHashTable *pairs_of(const GArray *edits)
     }
     return pairs;
 }
-
-/* ---- topics ---- */
 
 static void add_topic(GHashTable *definitions, const struct create_topic *topic, char *origin, struct complaints *c)
 {
@@ -81,8 +80,6 @@ GHashTable *repository_parse_topics(const struct repository *r, struct complaint
     return definitions;
 }
 
-/* ---- quotas and ACLs ---- */
-
 struct parsing {
     const struct dialect *dialect;
     struct definition *definition;
@@ -90,7 +87,7 @@ struct parsing {
     struct complaints *complaints;
 };
 
-/* `item` is NULL if the reason already says where the fault is. */
+/* Complains of the file, with the position of `item`. `item` is NULL if `why` already says where the fault is. */
 static void reject(const struct parsing *p, const cJSON *doc, const cJSON *item, const char *why)
 {
     g_autofree char *position = item ? json_position_of(p->text->data, doc, item) : NULL;
@@ -129,7 +126,7 @@ static void parse_acls(const struct parsing *p)
     }
 }
 
-/* Lines are checked while they are parsed, but the keys of a document are not. */
+/* Checks the keys of a quota in JSON. config_text_whole() checks only those of key=value lines. */
 static void check_quota_document(
         const struct parsing *p, const struct config_entity *e, const cJSON *doc, const struct bytes *stored)
 {
@@ -146,7 +143,7 @@ static void check_quota_document(
 }
 
 /* Returns the first value that is no string, or else the document. */
-static const cJSON *find_bare_value(const cJSON *doc)
+static const cJSON *find_non_string_value(const cJSON *doc)
 {
     const cJSON *config = cJSON_GetObjectItemCaseSensitive(doc, "config");
     for (const cJSON *item = config ? config->child : NULL; item; item = item->next)
@@ -167,7 +164,7 @@ static void parse_quota(const struct parsing *p, struct mirror *tree)
         reject(p, NULL, NULL, why);
     else if (config_text_whole(
                      p->dialect, path, stored, /* cluster_judges= */ false, p->text, edits, &document, &why) != 0)
-        reject(p, doc, find_bare_value(doc), why);
+        reject(p, doc, find_non_string_value(doc), why);
     else if (document)
         check_quota_document(p, &e, doc, stored);
     else if (edits->len == 0)

@@ -13,7 +13,7 @@ struct preview {
     GHashTable *reviews; /* the name of a topic -> the review of all its parts */
 };
 
-/* The review counts as a change from the start, so the runner stops every operation before it sends anything. */
+/* Returns a review that holds its write from the start, so that the runner stops each operation before `execute`. */
 static struct review *review_new(void)
 {
     struct review *r = g_new(struct review, 1);
@@ -36,7 +36,7 @@ static void take_review(struct difference *d, struct review *r)
         d->kind = KIND_RISKY;
 }
 
-static void refuse(const struct preview *p, const struct difference *d, int err, const char *why)
+static void report_refusal(const struct preview *p, const struct difference *d, int err, const char *why)
 {
     const char *subject = d->subject->origin ? d->subject->origin : d->subject->label;
     if (err == EACCES && !p->changes->will_be_applied)
@@ -47,8 +47,6 @@ static void refuse(const struct preview *p, const struct difference *d, int err,
     else
         complain(p->complaints, subject, "%s", why ? why : g_strerror(err));
 }
-
-/* ---- quotas and ACLs ---- */
 
 static void preview_quota(const struct admin *a, const struct difference *d, struct plan *plan)
 {
@@ -61,7 +59,7 @@ static void preview_quota(const struct admin *a, const struct difference *d, str
     admin_alter_config(a, &(struct alter_config){.path = d->subject->path, .scope = SCOPE_KEYS, .edits = edits}, plan);
 }
 
-static void preview_access(const struct preview *p, struct difference *d)
+static void preview_quota_or_acls(const struct preview *p, struct difference *d)
 {
     __attribute__((cleanup(plan_clear))) struct plan plan = {0};
     struct alter_acls acls = {.add = d->wanted ? d->wanted->acls : NULL, .replace = true};
@@ -71,8 +69,8 @@ static void preview_access(const struct preview *p, struct difference *d)
     else
         preview_quota(p->admin, d, &plan);
     if (!r->stopped)
-        refuse(p, d, plan.err, plan.reason);
-    /* A Deny in orders.json would protect nothing, and a reviewer takes such a name for that of a JSON file. */
+        report_refusal(p, d, plan.err, plan.reason);
+    /* A file orders.json names the resource "orders.json". A reviewer may miss that its Deny protects nothing. */
     if (!d->old && g_str_has_suffix(d->subject->path, ".json"))
         review_keep_warnings(r, "the ending .json counts as part of Kafka's name; if it is not, rename the file");
     take_review(d, r);
@@ -80,7 +78,7 @@ static void preview_access(const struct preview *p, struct difference *d)
 }
 
 /* Kafka cannot validate a change of ACLs, but since 2.8 it tells whether the user may make one. */
-static bool is_denied_acls(const struct admin *a)
+static bool lacks_alter_permission(const struct admin *a)
 {
     g_autoptr(Request) r = cluster_operations_request();
     query_send_now(a->write->query, query_route(a->write->query, TO_CONTROLLER).forwarder, r, 0);
@@ -104,11 +102,9 @@ static void check_acl_steps(const struct preview *p)
                         "%s can lock out the brokers or the administrator. If you mean that, add -o noguard", how);
         }
     }
-    if (any && is_denied_acls(p->admin))
-        refuse(p, any, EACCES, "ACLs need the Alter permission on the cluster");
+    if (any && lacks_alter_permission(p->admin))
+        report_refusal(p, any, EACCES, "ACLs need the Alter permission on the cluster");
 }
-
-/* ---- topics ---- */
 
 static void add_edit(void *key, void *value, void *edits)
 {
@@ -144,7 +140,8 @@ static void run_step(const struct preview *p, operation_step *step, struct topic
         review_keep_warnings(r, plan.reason);
 }
 
-/* This runs the steps of runner.h up to the review. All reviews then share their requests (admin/topics/usage.h). */
+/* Runs the steps of admin/runner.h up to the review. The reviews run after all other steps, so that they share their
+ * requests (admin/topics/usage.h). */
 static void review_parts(const struct preview *p, const GPtrArray *parts)
 {
     for (guint i = 0; i < parts->len; i++) {
@@ -191,7 +188,7 @@ static char *cause_of(const struct topic_part *part)
     return g_regex_replace_literal(regex, part->why, -1, 0, "TOPIC", 0, NULL);
 }
 
-static void refuse_parts(const struct preview *p, const GPtrArray *parts)
+static void report_refused_parts(const struct preview *p, const GPtrArray *parts)
 {
     g_autoptr(GHashTable) seen = text_set_new(), shared = text_set_new();
     for (guint i = 0; i < parts->len; i++) {
@@ -203,7 +200,7 @@ static void refuse_parts(const struct preview *p, const GPtrArray *parts)
         const struct topic_part *part = parts->pdata[i];
         g_autofree char *cause = part->err != 0 ? cause_of(part) : NULL;
         if (cause)
-            refuse(p, g_hash_table_lookup(p->changes->by_topic, part->change.topic), part->err,
+            report_refusal(p, g_hash_table_lookup(p->changes->by_topic, part->change.topic), part->err,
                     g_hash_table_contains(shared, cause) ? cause : part->why);
     }
 }
@@ -216,15 +213,13 @@ static void preview_topics(const struct preview *p)
     changes->parts = topic_parts_find(p->admin, topics, changes->topics->len, &plan);
     review_parts(p, changes->parts);
     validate_parts(p, &plan);
-    refuse_parts(p, changes->parts);
+    report_refused_parts(p, changes->parts);
     if (plan.type == PLAN_REFUSE)
         complain(p->complaints, NULL, "%s", plan.reason);
     for (guint i = 0; i < changes->topics->len; i++)
         take_review(g_hash_table_lookup(changes->by_topic, topics[i].name),
                 g_hash_table_lookup(p->reviews, topics[i].name));
 }
-
-/* ---- everything ---- */
 
 static void clear_topic(void *topic)
 {
@@ -246,12 +241,12 @@ void changes_preview(struct changes *changes, struct complaints *c)
         struct difference *d = changes->differences->pdata[i];
         if (d->kind == KIND_MANUAL)
             continue;
-        /* Only previews need the brokers' configs, and each says so if they are unknown. They are read once. */
+        /* Only the previews need the brokers' configs, and each reports if they are unknown. They are polled once. */
         query_reread(write.query, "/config/brokers", NULL);
         if (d->subject->type == DEFINES_TOPIC)
             add_topic(&p, d);
         else
-            preview_access(&p, d);
+            preview_quota_or_acls(&p, d);
     }
     check_acl_steps(&p);
     if (changes->topics->len > 0)

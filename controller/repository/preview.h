@@ -1,9 +1,10 @@
 #pragma once
-/* Checks each change with the operations of the mount, and gives it its effect and its kind. It changes nothing. */
+/* Checks each change with the mount's admin operations, and sets its `effect` and `kind`. It does not change the
+ * cluster. */
 #include "controller/repository/current.h"
 #include "controller/repository/order.h"
 
-/* The caller sets the first four members. */
+/* The changes of one comparison. The caller sets the first four members, and changes_preview() the rest. */
 struct changes {
     struct comparison_scope scope;
     struct cluster_identity cluster;
@@ -18,7 +19,7 @@ struct changes {
     int64_t throttled_ms;   /* as in struct write_context */
 };
 
-/* It blocks. */
+/* This blocks. */
 void changes_preview(struct changes *changes, struct complaints *c);
 void changes_clear(struct changes *changes);
 /* Returns how long the mutation quota still delays requests, or 0. It tells the user of a long wait. */

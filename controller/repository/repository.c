@@ -9,7 +9,7 @@
 #include "fs/base/text.h"
 
 #define MAX_FILE_BYTES ((size_t)32 << 20)
-/* The deepest directory is access/config/users/NAME/clients. The limit also ends a circle of links. */
+/* The deepest directory is access/config/users/NAME/clients. The limit also ends a loop of symbolic links. */
 enum { MAX_DEPTH = 5 };
 
 char *repository_name(const struct repository *r, const char *file)
@@ -25,8 +25,8 @@ static bool exists(const struct repository *r, const char *file)
     return lstat(name, &st) == 0 || errno != ENOENT;
 }
 
-/* Reading a pipe or a device might never end. */
-static bool is_regular(const char *name, struct complaints *c)
+/* Complains unless the file is a regular one, because reading a pipe or a device might never end. */
+static bool check_regular_file(const char *name, struct complaints *c)
 {
     struct stat st;
     if (stat(name, &st) != 0) {
@@ -42,7 +42,7 @@ struct bytes *repository_read(const struct repository *r, const char *file, stru
 {
     g_autofree char *name = repository_name(r, file), *data = NULL, *why = NULL;
     size_t len;
-    if (!is_regular(name, c))
+    if (!check_regular_file(name, c))
         return NULL;
     if (input_read(name, MAX_FILE_BYTES, &data, &len, &why) == 0)
         return bytes_new(data, len);
@@ -79,7 +79,7 @@ void repository_open(struct repository *r, const char *directory, struct complai
 {
     *r = (struct repository){.directory = directory, .files = g_ptr_array_new_with_free_func(g_free)};
     g_autofree char *ignore_file = repository_name(r, IGNORE_FILE), *patterns = NULL, *why = NULL;
-    if (exists(r, IGNORE_FILE) && is_regular(ignore_file, c) &&
+    if (exists(r, IGNORE_FILE) && check_regular_file(ignore_file, c) &&
             input_read_text(ignore_file, INPUT_MAX_SETTINGS, &patterns, &why) != 0)
         complain(c, NULL, "%s", why);
     r->ignored = ignored_paths_parse(ignore_file, patterns ? patterns : "", c);

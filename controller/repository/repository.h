@@ -1,5 +1,17 @@
 #pragma once
-/* The directory of --save, --diff and --apply: which files it has, and reading them. Links are followed. */
+/*
+ * A repository is the directory of --save, --diff and --apply. This header lists and reads its files, following links.
+ *
+ * A change that spans files is stated with --apply, because the mount could only guess it from the writes of `cp -r`.
+ * program/repository.c runs the commands with these files:
+ *
+ * - parse.c reads the directory's definitions (definitions.h), and current.c the cluster's. save.c implements --save.
+ * - differences.c compares the two sides, and order.c orders the changes of ACLs. Both are pure.
+ * - preview.c checks the changes, and apply.c makes them. Both run the mount's admin operations as steps, which share
+ *   one reading of the tree (write_begin_step() in admin/write.h).
+ * - expected.c compares the IDs of the changes with those of an earlier --diff. An ID leaves out the facts of the
+ *   change's review (admin/confirm/review.h), because those depend on the user.
+ */
 #include "controller/repository/definitions.h"
 #include "controller/repository/ignored_paths.h"
 
@@ -10,10 +22,10 @@ struct repository {
     GPtrArray *files;   /* These are the sorted names (char *) below access/, relative to the directory. */
 };
 
-/* Lists the files, and reads the patterns. A directory that does not exist has none. */
+/* Lists the files, and reads the patterns of IGNORE_FILE. A directory that does not exist counts as empty. */
 void repository_open(struct repository *r, const char *directory, struct complaints *c);
 void repository_clear(struct repository *r);
 /* Returns the content of a regular file, or NULL after complaining. */
 struct bytes *repository_read(const struct repository *r, const char *file, struct complaints *c);
-/* Returns the name under which the user knows a file. The caller frees it. */
+/* Returns the file's path including the directory, for opening it and for messages. The caller frees it. */
 char *repository_name(const struct repository *r, const char *file);

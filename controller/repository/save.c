@@ -14,8 +14,6 @@
 /* No quota or ACL has such a name, so a file that a crash leaves behind is never applied. */
 #define TEMPORARY_FILE ".git-kafkafs-save"
 
-/* ---- what to change ---- */
-
 static char *acls_text(const GArray *acls)
 {
     GString *text = g_string_new("{\"version\":1,\"acls\":[");
@@ -33,7 +31,7 @@ static char *quota_text(GHashTable *config)
 }
 
 /* Returns a table from each file to its text. */
-static GHashTable *render(const struct dialect *dialect, GHashTable *definitions)
+static GHashTable *render_files(const struct dialect *dialect, GHashTable *definitions)
 {
     GHashTable *files = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     GString *topics = g_string_new(TOPICS_BEGINNING);
@@ -74,8 +72,9 @@ static gboolean is_unchanged(void *file, void *text, void *repository)
     return old && old->len == strlen(text) && strcmp(old->data, text) == 0;
 }
 
-/* Finds what would stop the changes half way. `files` has the removals, which can clear the way. */
-static void check_way(const struct repository *r, GHashTable *files, const char *file, struct complaints *c)
+/* Complains of anything in the path of `file` that would stop the save halfway. A parent that is in `files` is no
+ * obstacle, because it is removed first. */
+static void check_path_is_usable(const struct repository *r, GHashTable *files, const char *file, struct complaints *c)
 {
     for (const char *start = file, *end; *start; start = end + (*end == '/')) {
         end = strchrnul(start, '/');
@@ -93,8 +92,6 @@ static void check_way(const struct repository *r, GHashTable *files, const char 
             complain(c, name, "a directory is in the way of this file");
     }
 }
-
-/* ---- changing it ---- */
 
 /* Returns a descriptor of the file's directory, or -errno. It creates what is missing, and follows no link. */
 static int open_parent(const struct repository *r, const char *file)
@@ -147,7 +144,7 @@ static int change_file(const struct repository *r, const char *file, const char 
     return err;
 }
 
-/* Equal clusters then give equal directories, whatever these had before. */
+/* Removes the directories that have become empty, so that equal clusters always give equal repositories. */
 static void remove_empty_parents(const struct repository *r, const char *file)
 {
     g_autofree char *parent = g_path_get_dirname(file);
@@ -159,7 +156,7 @@ static void change_files(const struct repository *r, GHashTable *files, struct c
 {
     g_autoptr(GPtrArray) sorted = text_sorted_keys(files);
     for (guint i = 0; i < sorted->len; i++)
-        check_way(r, files, sorted->pdata[i], c);
+        check_path_is_usable(r, files, sorted->pdata[i], c);
     if (c->errors == 0 && g_mkdir_with_parents(r->directory, 0777) != 0)
         complain(c, r->directory, "%s", g_strerror(errno));
     for (guint i = 0; c->errors == 0 && i < sorted->len; i++) {
@@ -187,7 +184,7 @@ void repository_save(const struct admin *a, const struct repository *r, struct c
     }
     if (c->errors > 0)
         return;
-    g_autoptr(GHashTable) files = render(&a->dialect, current);
+    g_autoptr(GHashTable) files = render_files(&a->dialect, current);
     add_removals(a->mirror, r, files, c);
     g_hash_table_foreach_remove(files, is_unchanged, (void *)r);
     change_files(r, files, c);

@@ -1,5 +1,5 @@
 #pragma once
-/* --save */
+/* Implements --save. */
 #include "controller/repository/current.h"
 
 /* Makes the directory equal to the cluster. If it cannot read everything, it changes nothing. */
