@@ -1,5 +1,5 @@
-/* Keeps a cordon from leaving a plan half applied. Kafka refuses only the moves whose targets name a broker with all
- * log dirs cordoned, and starts the others of the same request. */
+/* Keeps a plan from being half applied because of cordoned.log.dirs. Kafka refuses only the moves whose targets name a
+ * broker with all log dirs cordoned, and starts the others of the same request. */
 #include <string.h>
 #include "controller/admin/reassign/reassign.h"
 
@@ -46,8 +46,8 @@ bool admin_refuse_cordoned(const struct admin *a, const GArray *entries, Space *
     return false;
 }
 
-/* Returns whether the move names a broker that is down and that is not yet in the set `tried`. */
-static bool tries_new_broker(const struct admin *a, const struct batch *b, const struct move *m, GHashTable *tried)
+/* Adds the brokers of the move's target that are down to the set `tried`, and returns whether one of them is new. */
+static bool add_untried_brokers(const struct admin *a, const struct batch *b, const struct move *m, GHashTable *tried)
 {
     bool is_new = false;
     if (m->cancels || partition_has_target(partition_of(a, b, m), m->target))
@@ -69,7 +69,7 @@ guint reassign_put_trials_first(const struct admin *a, const struct batch *b, GA
     for (guint i = 0; i < moves->len; i++) {
         struct move *first = &g_array_index(moves, struct move, trials);
         const struct move m = g_array_index(moves, struct move, i);
-        if (!tries_new_broker(a, b, &m, tried))
+        if (!add_untried_brokers(a, b, &m, tried))
             continue;
         memmove(first + 1, first, (i - trials) * sizeof m);
         *first = m;

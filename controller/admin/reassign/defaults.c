@@ -25,7 +25,7 @@ static void free_defaults(void *item)
     g_free(d);
 }
 
-static const struct config_def *definition(const struct admin *a, size_t k)
+static const struct config_def *config_def_of(const struct admin *a, size_t k)
 {
     return config_def_find(config_release(&a->dialect)->topic, protected_keys[k].name);
 }
@@ -52,7 +52,7 @@ static GHashTable *read_defaults(const struct admin *a, const struct batch *b, s
     GHashTable *all = g_hash_table_new_full(NULL, NULL, NULL, free_defaults);
     g_autoptr(GPtrArray) keys = g_ptr_array_new();
     for (size_t k = 0; k < N_PROTECTED_KEYS; k++)
-        for (const struct config_synonym *s = definition(a, k)->synonyms; s && s->key; s++)
+        for (const struct config_synonym *s = config_def_of(a, k)->synonyms; s && s->key; s++)
             g_ptr_array_add(keys, (char *)s->key);
     g_ptr_array_add(keys, NULL);
     g_autoptr(GArray) ids = find_brokers(a, b);
@@ -70,7 +70,7 @@ static GHashTable *read_defaults(const struct admin *a, const struct batch *b, s
         }
         struct defaults *d = g_new(struct defaults, 1);
         for (size_t k = 0; k < N_PROTECTED_KEYS; k++)
-            d->values[k] = fallback_running(&(struct fallback){.def = definition(a, k), .running = s->effective});
+            d->values[k] = fallback_running(&(struct fallback){.def = config_def_of(a, k), .running = s->effective});
         g_hash_table_insert(all, GINT_TO_POINTER(s->id), d);
     }
     return all;
@@ -126,7 +126,7 @@ static void drop_overridden(const struct admin *a, GHashTable *worse)
     }
 }
 
-static void tell_topic(const struct admin *a, const struct topic_usage *t, const GArray *list, struct plan *plan)
+static void warn_of_topic(const struct admin *a, const struct topic_usage *t, const GArray *list, struct plan *plan)
 {
     g_autofree char *messages = usage_messages(t->uncounted, t->messages, t->at_least);
     for (guint i = 0; i < list->len; i++) {
@@ -168,6 +168,6 @@ void reassign_check_defaults(const struct admin *a, const struct batch *b, struc
     for (guint i = 0; i < u.topics->len; i++) {
         const struct topic_usage *t = &g_array_index(u.topics, struct topic_usage, i);
         if (!t->empty)
-            tell_topic(a, t, g_hash_table_lookup(worse, t->name), plan);
+            warn_of_topic(a, t, g_hash_table_lookup(worse, t->name), plan);
     }
 }

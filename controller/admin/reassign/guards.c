@@ -9,7 +9,7 @@
 #define EMPTY_LEADER "%s-%d is offline, and an unclean election could make broker %d its leader without any messages"
 
 /* Kafka at once deletes the added replicas that the new target lacks, without looking at the ISR. */
-static bool drops_last_in_sync(const struct admin *a, const struct batch *b, const struct move *m)
+static bool deletes_last_in_sync_replica(const struct admin *a, const struct batch *b, const struct move *m)
 {
     const struct partition_assignment *p = partition_of(a, b, m);
     g_autoptr(BrokerIds) dropped = broker_ids_without(p->adding, m->target);
@@ -58,9 +58,8 @@ static bool forbids_unclean_elections(const struct admin *a, struct batch *b, co
     return of_broker && g_ascii_strcasecmp(of_broker, "false") == 0;
 }
 
-/* An unclean election can choose any live replica, even an empty one. The others then truncate their logs to match it.
- * Returns a broker that the move adds if the partition is `leaderless` and may allow unclean elections. Otherwise it
- * returns -1. */
+/* Returns a broker that the move adds, if the partition is `leaderless` and may allow unclean elections, or else -1.
+ * Such an election can choose that broker's empty replica, and the others then truncate their logs to match it. */
 static int32_t find_empty_leader(const struct admin *a, struct batch *b, const struct move *m, bool leaderless)
 {
     const struct partition_assignment *p = partition_of(a, b, m);
@@ -75,7 +74,7 @@ static int32_t find_empty_leader(const struct admin *a, struct batch *b, const s
 
 static void guard_move(const struct admin *a, struct batch *b, const struct move *m, struct plan *plan)
 {
-    if (drops_last_in_sync(a, b, m)) {
+    if (deletes_last_in_sync_replica(a, b, m)) {
         plan_refuse(plan, EBUSY,
                 LAST_IN_SYNC
                 ". Wait until an original replica is back in sync, write a plan that keeps the in-sync "
@@ -105,7 +104,7 @@ void reassign_guard(const struct admin *a, void *state, struct plan *plan)
 char *reassign_unguarded_risk(const struct admin *a, struct batch *b, const struct move *m)
 {
     g_autoptr(GString) text = g_string_new(NULL);
-    if (drops_last_in_sync(a, b, m))
+    if (deletes_last_in_sync_replica(a, b, m))
         g_string_printf(text, LAST_IN_SYNC, m->topic, m->partition);
     int32_t empty = find_empty_leader(a, b, m, lookup_is_offline(a->mirror, m->topic, m->partition));
     if (empty >= 0)

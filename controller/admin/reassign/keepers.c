@@ -7,8 +7,8 @@
 #include "controller/admin/reassign/reassign.h"
 #include "controller/readers/broker_reads.h"
 
-/* Returns the replicas that Kafka deletes without waiting for a copy. The added replicas of a running move go as soon
- * as a new target drops them, or as the cancel that must precede that target. */
+/* Returns the replicas that Kafka deletes without waiting for a copy. It deletes the added replicas of a running move
+ * as soon as a new target drops them, or as soon as it gets the cancel that must precede that target. */
 static BrokerIds *deleted_at_once(const struct admin *a, const struct move *m, const struct partition_assignment *p)
 {
     g_autoptr(BrokerIds) added = broker_ids_without(m->target, p->replicas);
@@ -44,7 +44,7 @@ GPtrArray *reassign_ping_keepers(const struct admin *a, const struct batch *b)
     return brokers_ping(a->write->query, brokers);
 }
 
-static bool any_responds(const struct admin *a, const struct batch *b, const BrokerIds *keepers)
+static bool any_keeper_responds(const struct admin *a, const struct batch *b, const BrokerIds *keepers)
 {
     for (uint32_t k = 0; k < keepers->n; k++)
         if (lookup_is_registered(a->mirror, keepers->id[k]) &&
@@ -53,8 +53,8 @@ static bool any_responds(const struct admin *a, const struct batch *b, const Bro
     return false;
 }
 
-/* This only warns, because the broker may be unreachable only from this host. */
-static void tell_risk(const struct admin *a, const GPtrArray *names, struct plan *plan)
+/* The plan is not refused, because the brokers may be unreachable only from this host. */
+static void warn_of_silent_keepers(const struct admin *a, const GPtrArray *names, struct plan *plan)
 {
     g_autofree char *list = review_partitions(names, REVIEW_MAX_PARTITIONS);
     g_autofree char *text = g_strdup_printf(
@@ -78,13 +78,13 @@ void reassign_check_keepers(const struct admin *a, const struct batch *b, const 
     for (guint i = 0; i < b->moves->len; i++) {
         const struct move *m = &g_array_index(b->moves, struct move, i);
         g_autoptr(BrokerIds) keepers = find_keepers(a, b, m);
-        if (keepers && keepers->n > 0 && !any_responds(a, b, keepers))
+        if (keepers && keepers->n > 0 && !any_keeper_responds(a, b, keepers))
             g_ptr_array_add(at_risk, partition_name(m->topic, m->partition));
         else if (keepers && keepers->n == 0 && !m->in_progress) /* The guard covers a running move. */
             g_ptr_array_add(waiting, partition_name(m->topic, m->partition));
     }
     if (at_risk->len > 0)
-        tell_risk(a, at_risk, plan);
+        warn_of_silent_keepers(a, at_risk, plan);
     g_autofree char *list = review_partitions(waiting, REVIEW_MAX_PARTITIONS);
     if (waiting->len > 0)
         plan_warn(plan, "no replica that stays in %s is in sync, so Kafka removes the others only when one is", list);

@@ -47,7 +47,7 @@ static bool is_same_dir(const char *asked, const char *real)
     return g_path_is_absolute(asked) && strcmp(one, other) == 0;
 }
 
-static char *why_changes(const struct inventory *v, const struct named_dir *w)
+static char *why_dir_may_change(const struct inventory *v, const struct named_dir *w)
 {
     const struct broker_info *b = inventory_broker(v, w->broker);
     const struct partition_info *p = topic_partition_info(inventory_topic(v, w->topic), w->partition);
@@ -65,7 +65,7 @@ static char *why_changes(const struct inventory *v, const struct named_dir *w)
             w->broker, w->topic, w->partition);
 }
 
-static char *find_change(struct query *q, const GArray *named_dirs)
+static char *why_any_dir_may_change(struct query *q, const GArray *named_dirs)
 {
     g_autoptr(GHashTable) seen = g_hash_table_new(g_str_hash, g_str_equal);
     topic_names names = {0};
@@ -93,7 +93,7 @@ static char *find_change(struct query *q, const GArray *named_dirs)
     query_take_failure(q);
     char *why = NULL;
     for (guint i = 0; !why && i < named_dirs->len; i++)
-        why = why_changes(&v, &g_array_index(named_dirs, struct named_dir, i));
+        why = why_dir_may_change(&v, &g_array_index(named_dirs, struct named_dir, i));
     return why;
 }
 
@@ -105,5 +105,5 @@ char *admin_why_log_dirs_matter(const struct admin *a, const cJSON *plan)
         if (why)
             return why;
     }
-    return named_dirs->len > 0 ? find_change(a->write->query, named_dirs) : NULL;
+    return named_dirs->len > 0 ? why_any_dir_may_change(a->write->query, named_dirs) : NULL;
 }

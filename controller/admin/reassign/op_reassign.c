@@ -14,7 +14,7 @@ static void clear_move(void *item)
     broker_ids_unref(((struct move *)item)->target);
 }
 
-static void find_unregistered(
+static void note_unregistered_brokers(
         const struct admin *a, struct move *m, const struct broker_ids *origin, bool is_new, struct plan *plan)
 {
     for (uint32_t i = 0; i < m->target->n; i++) {
@@ -55,11 +55,11 @@ static void add_move(const struct admin *a, struct batch *b, const struct reassi
     m.target = broker_ids_ref(target ? target : origin);
     m.in_progress = partition_is_moving(p);
     if (a->checks_writes && target)
-        find_unregistered(a, &m, origin, !partition_has_target(p, target), plan);
+        note_unregistered_brokers(a, &m, origin, !partition_has_target(p, target), plan);
     g_array_append_val(b->moves, m);
 }
 
-/* Partitions with the same numbers share one warning. */
+/* Warns of targets with fewer replicas than min.insync.replicas. Partitions with equal counts share one warning. */
 static void warn_of_few_replicas(const struct admin *a, struct batch *b, struct plan *plan)
 {
     g_autoptr(GHashTable) by_text =
@@ -70,7 +70,7 @@ static void warn_of_few_replicas(const struct admin *a, struct batch *b, struct 
         if (m->cancels || partition_has_target(p, m->target))
             continue;
         bool lowers = m->target->n < p->replicas->n - p->removing->n;
-        if (b->kind == BATCH_WAITING && !lowers) /* The user's plan has had this warning. */
+        if (b->kind == BATCH_WAITING && !lowers) /* The user got this warning when writing the plan. */
             continue;
         int64_t needed = reassign_min_in_sync(a, b, m->topic, lowers);
         if (m->target->n >= needed)
@@ -90,9 +90,9 @@ static void warn_of_few_replicas(const struct admin *a, struct batch *b, struct 
     }
 }
 
-/* Warns if a cancellation includes moves that this mount did not start. On kafka://, the file lists the moves of all
- * clients. */
-static void name_moves_of_others(const struct admin *a, const struct batch *b, struct plan *plan)
+/* Warns if a cancellation includes moves that this mount did not start. On kafka://, admin/reassign_partitions lists
+ * the moves of all clients. */
+static void warn_of_others_moves(const struct admin *a, const struct batch *b, struct plan *plan)
 {
     g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
     for (guint i = 0; i < b->entries->len; i++) {
@@ -147,10 +147,8 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     if ((b->kind == BATCH_PLAN || b->kind == BATCH_WAITING) && plan->type == PLAN_TXN)
         admin_refuse_cordoned(a, b->entries, b->facts.space, plan);
     if (cancels && plan->type == PLAN_TXN)
-        name_moves_of_others(a, b, plan);
+        warn_of_others_moves(a, b, plan);
 }
-
-/* ---- for the record ---- */
 
 static void undo(const struct admin *a, void *state, struct plan *plan)
 {
@@ -204,15 +202,15 @@ static void check_for_znodes(const struct admin *a, void *state, struct plan *pl
         plan->type = PLAN_NOTHING;
 }
 
-/* A cancellation is a move back to the original replicas. Those are right only if the topic's znode has not changed
- * since it was read. */
-static void check_topic_unchanged(struct txn *txn, const struct move *m)
+/* Makes the transaction fail if the topic's znode has changed since it was read. A cancellation is a move back to the
+ * original replicas, which were taken from that znode. */
+static void require_same_assignment(struct txn *txn, const struct move *m)
 {
     g_autofree char *path = path_join("/brokers/topics", m->topic);
     txn_expect(txn, txn_check(txn, path, -1), &m->seen);
 }
 
-/* Moves that the znode already lists are kept, unless the batch names the same partition. */
+/* Adds the moves to admin/reassign_partitions. Its earlier entries stay, unless the batch names the same partition. */
 static void add_to_listing(const struct batch *b, struct plan *plan)
 {
     g_autoptr(GArray) entries = reassignment_entries(b->listing.now);
@@ -220,15 +218,15 @@ static void add_to_listing(const struct batch *b, struct plan *plan)
         const struct move *m = &g_array_index(b->sent, struct move, i);
         reassignment_add(entries, m->topic, m->partition, m->target);
         if (m->cancels)
-            check_topic_unchanged(plan->txn, m);
+            require_same_assignment(plan->txn, m);
     }
     reassignment_keep_last(entries);
     plan->result_op = znode_put(plan->txn, REASSIGN_PARTITIONS, reassignment_encode(entries, NULL),
             b->listing.exists ? &b->listing.seen : NULL);
 }
 
-/* Removing the znode does not stop running moves, so the same transaction also requests moves back to the original
- * replicas. */
+/* Removes admin/reassign_partitions. That does not stop running moves, so the same transaction also requests moves back
+ * to the original replicas. */
 static void cancel_listing(const struct admin *a, const struct batch *b, struct plan *plan)
 {
     const GArray *moves = b->moves, *listed = b->entries;
@@ -239,7 +237,7 @@ static void cancel_listing(const struct admin *a, const struct batch *b, struct 
     for (guint i = 0; i < moves->len; i++) {
         const struct move *m = &g_array_index(moves, struct move, i);
         bool goes_back = m->in_progress || has_controller;
-        check_topic_unchanged(plan->txn, m);
+        require_same_assignment(plan->txn, m);
         if (goes_back)
             reassignment_add(back, m->topic, m->partition, m->target);
         same = same && goes_back &&

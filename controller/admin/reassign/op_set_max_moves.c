@@ -11,7 +11,7 @@ struct setting {
     int32_t before, after;
 };
 
-static char *word_of(int32_t limit)
+static char *limit_text(int32_t limit)
 {
     return limit > 0 ? g_strdup_printf("%d", limit) : g_strdup("none");
 }
@@ -39,7 +39,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
 static void review(const struct admin *a, void *state, struct plan *plan)
 {
     const struct setting *s = state;
-    g_autofree char *before = word_of(s->before), *after = word_of(s->after);
+    g_autofree char *before = limit_text(s->before), *after = limit_text(s->after);
     review_claim(a->write->review, MAX_MOVES_FILE, NULL);
     review_bind(a->write->review, "max_moves", "%s %s", before, after);
     struct review_limits *limits = &a->write->review->limits;
@@ -57,7 +57,7 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
         undo_nothing(plan, "max_moves did not change");
         return;
     }
-    g_autofree char *before = word_of(s->before), *after = word_of(s->after);
+    g_autofree char *before = limit_text(s->before), *after = limit_text(s->after);
     undo_limit(plan, "max_moves", before, after, mirror_exists(a->mirror, REASSIGN_PARTITIONS));
 }
 

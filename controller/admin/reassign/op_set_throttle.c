@@ -12,7 +12,7 @@ struct setting {
     struct throttle_rate before, after;
 };
 
-static bool changes(const struct setting *s)
+static bool is_new_rate(const struct setting *s)
 {
     return strcmp(s->before.word, s->after.word) != 0;
 }
@@ -25,7 +25,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     s->before = mover_limits(a->mover).rate;
     if (err != 0)
         plan_refuse_with(plan, err, why);
-    else if (changes(s) && s->after.bytes > 0 && s->after.bytes < 1000)
+    else if (is_new_rate(s) && s->after.bytes > 0 && s->after.bytes < 1000)
         plan_warn(
                 plan, "the rate is in bytes a second, so moves will hardly advance. Did you mean %sM?", s->after.word);
 }
@@ -46,14 +46,14 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     *limits = (struct review_limits){
             .role = LIMITS_SET, .which = LIMIT_THROTTLE, .before = s->before.bytes, .after = s->after.bytes};
     g_strlcpy(limits->word, s->after.word, sizeof limits->word);
-    if (changes(s))
+    if (is_new_rate(s))
         review_change(a->write->review, "%s -> %s", before, after);
 }
 
 static void undo(const struct admin *a, void *state, struct plan *plan)
 {
     const struct setting *s = state;
-    if (!changes(s)) {
+    if (!is_new_rate(s)) {
         undo_nothing(plan, "the throttle did not change");
         return;
     }

@@ -41,7 +41,7 @@ static void queue_move(const struct admin *a, const struct batch *b, const struc
     g_ptr_array_add(b->write->added, waiting_move_new(m->topic, topic->topic_id, partition_of(a, b, m), m->target));
 }
 
-static void keep_review(const struct review *review, GHashTable *reviewed)
+static void remember_review_terms(const struct review *review, GHashTable *reviewed)
 {
     GHashTableIter it;
     g_hash_table_iter_init(&it, review->terms);
@@ -49,7 +49,7 @@ static void keep_review(const struct review *review, GHashTable *reviewed)
         g_hash_table_add(reviewed, g_strdup(name));
 }
 
-static void select_paced(const struct admin *a, struct batch *b, GHashTable *listed)
+static void select_under_max_moves(const struct admin *a, struct batch *b, GHashTable *listed)
 {
     __attribute__((cleanup(slots_clear))) struct slots slots = pacer_slots(mover_state(a->mover), monotonic_ms());
     count_running(a, b, &slots);
@@ -64,7 +64,7 @@ static void select_paced(const struct admin *a, struct batch *b, GHashTable *lis
             queue_move(a, b, m);
     }
     if (a->write->review && b->write->added->len > 0)
-        keep_review(a->write->review, b->write->reviewed);
+        remember_review_terms(a->write->review, b->write->reviewed);
 }
 
 void reassign_select(const struct admin *a, struct batch *b)
@@ -72,7 +72,7 @@ void reassign_select(const struct admin *a, struct batch *b)
     bool is_plan = b->kind == BATCH_PLAN || b->kind == BATCH_WAITING;
     g_autoptr(GHashTable) listed = reassignment_targets(b->listing.now);
     if (b->kind == BATCH_PLAN && mover_limits(a->mover).max_moves > 0)
-        select_paced(a, b, listed);
+        select_under_max_moves(a, b, listed);
     else
         for (guint i = 0; i < b->moves->len; i++) {
             const struct move *m = &g_array_index(b->moves, struct move, i);
@@ -95,7 +95,7 @@ void reassign_take_over(const struct admin *a, const struct batch *b, struct pla
         return;
     bool has_adopted = mover_take_over(a, b->entries, /* is_trial= */ false, plan);
     bool throttles_moves = mover_limits(a->mover).rate.bytes > 0 && b->listing.exists;
-    /* This changes the cluster's configs even if no replica moves. */
+    /* A takeover changes the throttle's configs in the cluster, even if no replica moves. */
     if (plan->record && (has_adopted || throttles_moves))
         plan->record->alters_cluster = true;
 }

@@ -1,10 +1,11 @@
 #pragma once
 /*
- * The state and the functions that op_reassign.c and the reassign_*.c files share.
+ * The state and the functions that op_reassign.c shares with the other files of this directory.
  *
  * A move is the reassignment of one partition, and its target is the new list of replicas. A batch is the set of moves
  * that one operation starts or cancels. Under max_moves, some moves of a user's plan wait in a queue. The mover
- * (mover/mover.h) starts them later, as batches of their own.
+ * (mover/mover.h) starts them later, as batches of their own. To "bind" a fact is to call review_bind(), so that the
+ * confirmation of a held write fails if the fact has changed (admin/confirm/review.h).
  */
 #include "controller/admin/reassign/moves.h"
 #include "controller/admin/reassign/mover/mover.h"
@@ -55,8 +56,8 @@ struct batch {
     bool is_sending; /* all checks have passed */
 };
 
-/* Starts moves from the queue. The caller must have exclusive use of the mover (mover/mover.h). No record is written,
- * because their plan already has one. Returns true if the moves were refused and a retry would be refused too. */
+/* Starts moves from the queue. The caller holds the mover's semaphore. No undo record is written, because the user's
+ * plan already has one. Returns true if the moves were refused and a retry would be refused too. */
 bool reassign_start_waiting(const struct admin *a, struct waiting_batch *due, struct plan *ret);
 
 static inline const struct partition_assignment *partition_of(
@@ -79,8 +80,8 @@ operation_step reassign_review;
 
 /* ---- totals.c ---- */
 
-/* Appends to `text`, the preview's first clause, what is copied, under which limits, and what each broker gains and
- * loses. It also binds the limits. */
+/* Appends to `text`, the preview's first clause, how much is copied, the throttle and max_moves, and what each broker
+ * gains and loses. It also binds those two limits. */
 void reassign_tell_totals(const struct admin *a, const struct batch *b, GString *text);
 /* Warns of partitions whose replicas would span fewer racks. */
 void reassign_check_racks(const struct admin *a, const struct batch *b, struct plan *plan);
@@ -89,10 +90,10 @@ void reassign_check_racks(const struct admin *a, const struct batch *b, struct p
 
 /* Fills `b->sent` with the moves that can start now. The others are queued if the write succeeds. */
 void reassign_select(const struct admin *a, struct batch *b);
-/* Call this before sending. The mount takes over the plan's moves that already run, and a throttle that an earlier
- * attempt has left. */
+/* Makes the mount the owner of the plan's moves that already run, and of a throttle that an earlier attempt has left.
+ * Call it before sending. */
 void reassign_take_over(const struct admin *a, const struct batch *b, struct plan *plan);
-/* Call this after sending. It adds the queued moves to the record, or says in a refusal that they were not queued. */
+/* Call this after sending. It adds the queued moves to the undo record, or says in a refusal that none was queued. */
 void reassign_note_waiting(const struct batch *b, struct plan *plan);
 /* Tells the review which waiting moves the batch drops or replaces. */
 void reassign_review_waiting(const struct admin *a, const struct batch *b);
@@ -107,8 +108,8 @@ void reassign_refuse_new_risks(const struct admin *a, const struct batch *b, str
 /* ---- guards.c; the state is a struct batch ---- */
 
 operation_step reassign_guard;
-/* For a mount without the guard: returns why the guard would have refused the move, or NULL. It binds that risk. The
- * caller frees the text. */
+/* For -o noguard: returns why the guard would have refused the move, or NULL, and binds that risk. The caller frees the
+ * text. */
 char *reassign_unguarded_risk(const struct admin *a, struct batch *b, const struct move *m);
 /* Warns if no in-sync replica of a partition responds and an unclean election could make a new, empty replica its
  * leader. It also tells the review. */
@@ -132,7 +133,7 @@ void reassign_bind_replicas(
 
 /* ---- keepers.c ---- */
 
-/* Pings the in-sync replicas that stay where a move deletes others at once. It does not wait. */
+/* Pings the brokers whose in-sync replicas stay when a move deletes other replicas at once. It does not wait. */
 GPtrArray *reassign_ping_keepers(const struct admin *a, const struct batch *b);
 /* Waits for the pings, warns of the partitions in which none of these replicas responds, and tells the review. */
 void reassign_check_keepers(const struct admin *a, const struct batch *b, const GPtrArray *pings, struct plan *plan);
@@ -146,14 +147,14 @@ guint reassign_put_trials_first(const struct admin *a, const struct batch *b, GA
 
 /* ---- defaults.c ---- */
 
-/* Warns of the protected keys that get worse on a new broker, and tells the review. */
+/* Warns if a new broker has a worse default for a protected key, such as a shorter retention, and tells the review. */
 void reassign_check_defaults(const struct admin *a, const struct batch *b, struct plan *plan);
 
 /* ---- space.c ---- */
 
 /* Warns of each disk that the new replicas would fill beyond the limit, and of unknown sizes. Only replicas that exceed
- * the free space count as a loss in the review. BATCH_WAITING gets only that warning, because the user's plan has had
- * the others. */
+ * the free space count as a loss in the review. BATCH_WAITING warns only of those, because the user got the other
+ * warnings when writing the plan. */
 void reassign_check_space(const struct admin *a, struct batch *b, struct plan *plan);
 
 /* ---- requests.c ---- */

@@ -3,7 +3,7 @@
 #include "controller/admin/record.h"
 #include "controller/bootstrap/poller.h"
 
-static bool shows_moves(struct mirror *tree, const void *arg)
+static bool tree_shows_moves(struct mirror *tree, const void *arg)
 {
     const GArray *moves = arg;
     g_autoptr(GHashTable) topics = topic_cache_new();
@@ -66,7 +66,7 @@ void reassign_foresee_cancels(const struct admin *a, void *state, struct plan *p
 /* Returns whether to cancel a running move on KRaft before sending its new target. A cancel that costs nothing is
  * always sent, because otherwise the old target's replicas count as original ones from then on. The plan is refused if
  * a necessary cancel could lose messages. */
-static bool cancels_first(const struct admin *a, const struct batch *b, const struct move *m,
+static bool should_cancel_first(const struct admin *a, const struct batch *b, const struct move *m,
         const struct partition_assignment *p, struct plan *plan)
 {
     enum cancel_cost cost = cancel_cost(a->mirror, m, p);
@@ -104,7 +104,7 @@ static void refuse_unknown_broker(const struct admin *a, const struct batch *b, 
 
 /* Sets `kafka4` and `lists_fenced` if the batch needs them. metadata.version alone is not enough, because it stays that
  * of the old release until an upgrade is finalized. */
-static void find_release(const struct admin *a, struct batch *b, struct plan *plan)
+static void detect_kafka_release(const struct admin *a, struct batch *b, struct plan *plan)
 {
     bool matters = false;
     for (guint i = 0; i < b->moves->len; i++) {
@@ -137,7 +137,7 @@ void reassign_check_for_requests(const struct admin *a, void *state, struct plan
         plan_refuse(plan, ENOENT, "topic %s does not exist, or this user may not describe it",
                 (char *)b->facts.missing->pdata[0]);
     else
-        find_release(a, b, plan);
+        detect_kafka_release(a, b, plan);
     for (guint i = 0; i < b->moves->len && plan->type == PLAN_TXN; i++) {
         const struct move *m = &g_array_index(b->moves, struct move, i);
         refuse_unknown_broker(a, b, m, partition_of(a, b, m), plan);
@@ -172,8 +172,8 @@ static GArray *select_moves(const GArray *moves, const GPtrArray *names, GHashTa
     return selected;
 }
 
-/* Sends the first `trials` moves in a request of their own, so that their refusal keeps the others from starting. Each
- * part follows the cancels of its partitions. */
+/* Sends the first `trials` moves in a request of their own, so that their refusal keeps the others from starting.
+ * Before each of the two requests, it sends the `cancels` of that request's partitions. */
 static void send_in_two_parts(
         const struct admin *a, const GArray *cancels, const GArray *moves, guint trials, struct plan *plan)
 {
@@ -196,7 +196,7 @@ static void send_in_two_parts(
 void reassign_send_requests(const struct admin *a, void *state, struct plan *plan)
 {
     struct batch *b = state;
-    reassign_put_trials_first(a, b, b->moves); /* so that max_moves lets them start now */
+    reassign_put_trials_first(a, b, b->moves); /* so that the trials get max_moves' slots first */
     reassign_select(a, b);
     g_autoptr(GArray) cancels = g_array_new(FALSE, FALSE, sizeof(struct move));
     g_autoptr(GArray) sent = g_array_new(FALSE, FALSE, sizeof(struct move));
@@ -206,7 +206,7 @@ void reassign_send_requests(const struct admin *a, void *state, struct plan *pla
         if (m.cancels ? !m.in_progress : m.in_progress && partition_has_target(p, m.target))
             continue;
         g_array_append_val(sent, m);
-        if (!m.cancels && m.in_progress && admin_is_kraft(a) && cancels_first(a, b, &m, p, plan)) {
+        if (!m.cancels && m.in_progress && admin_is_kraft(a) && should_cancel_first(a, b, &m, p, plan)) {
             m.cancels = true;
             g_array_append_val(cancels, m);
         }
@@ -220,9 +220,9 @@ void reassign_send_requests(const struct admin *a, void *state, struct plan *pla
     send_in_two_parts(a, cancels, sent, reassign_put_trials_first(a, b, sent), plan);
     if (plan->type == PLAN_REFUSE)
         report_cancels(a, cancels, plan);
-    admin_await_shown(a, "/brokers/topics", shows_moves, sent, plan);
+    admin_await_shown(a, "/brokers/topics", tree_shows_moves, sent, plan);
     if (b->write)
-        b->write->in_doubt = plan->record->in_doubt || (plan->type == PLAN_TXN && !shows_moves(a->mirror, sent));
+        b->write->in_doubt = plan->record->in_doubt || (plan->type == PLAN_TXN && !tree_shows_moves(a->mirror, sent));
     if (plan->type == PLAN_TXN || plan->record->applied)
         poller_await_moves(a->readers->config.poller, b->sent);
     reassign_note_waiting(b, plan);

@@ -22,10 +22,8 @@ static void item_clear(void *item)
     g_string_free(((struct item *)item)->text, TRUE);
 }
 
-/* ---- one partition ---- */
-
 /* Returns the smaller of the partition's replication factors before and after its running move. */
-static uint32_t assured_factor(const struct partition_assignment *p)
+static uint32_t lowest_replication_factor(const struct partition_assignment *p)
 {
     return p->replicas->n - MAX(p->adding->n, p->removing->n);
 }
@@ -59,8 +57,8 @@ static enum rank rank_of(const struct item *item, bool loses_messages)
     return item->ends_move ? RANK_ENDS_MOVE : RANK_OTHER;
 }
 
-/* `listed` is the partition's target in admin/reassign_partitions, or NULL. A different target ends that move, even if
- * it has not begun yet. */
+/* Adds an item if the move changes its partition, ends another move, or is at risk. `listed` is the partition's target
+ * in admin/reassign_partitions, or NULL. A different target ends that move, even if it has not begun yet. */
 static void review_move(
         const struct admin *a, struct batch *b, const struct move *m, const struct broker_ids *listed, GArray *items)
 {
@@ -68,7 +66,7 @@ static void review_move(
     g_autoptr(BrokerIds) target = broker_ids_without(p->replicas, p->removing);
     const struct broker_ids *earlier = m->in_progress ? target : listed;
     bool changes = !partition_has_target(p, m->target);
-    struct item item = {.lowers = !m->cancels && m->target->n < assured_factor(p),
+    struct item item = {.lowers = !m->cancels && m->target->n < lowest_replication_factor(p),
             .ends_move = m->in_progress ? changes : listed && !broker_ids_equal(listed, m->target)};
     reassign_bind_replicas(a, b, m->topic, m->partition, (struct replica_change){target, m->target, item.lowers});
     g_autofree char *risk = a->guard ? NULL : reassign_unguarded_risk(a, b, m);
@@ -90,8 +88,6 @@ static void review_move(
         g_string_append_printf(item.text, "; %s", risk);
     g_array_append_val(items, item);
 }
-
-/* ---- all of them ---- */
 
 static GArray *review_moves(const struct admin *a, struct batch *b)
 {
@@ -153,7 +149,7 @@ static void tell_partitions(struct review *r, const GArray *items)
         review_result(r, "and %u more", rest);
 }
 
-static void tell_ended(struct review *r, const GArray *items)
+static void tell_ended_moves(struct review *r, const GArray *items)
 {
     g_autoptr(GPtrArray) names = g_ptr_array_new();
     for (guint i = 0; i < items->len; i++)
@@ -172,7 +168,7 @@ void reassign_review(const struct admin *a, void *state, struct plan *plan)
     g_array_sort(items, compare_ranks);
     tell_totals(a, b, items);
     tell_partitions(r, items);
-    tell_ended(r, items);
+    tell_ended_moves(r, items);
     for (guint i = 0; i < items->len; i++)
         review_internal_topic(r, g_array_index(items, struct item, i).topic);
     b->names_left = REVIEW_MAX_PARTITIONS - MIN(items->len, REVIEW_MAX_PARTITIONS);

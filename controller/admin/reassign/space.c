@@ -2,7 +2,7 @@
 #include "controller/admin/reassign/reassign.h"
 #include "controller/readers/disk_space.h"
 
-/* A partition with replicas that may have something to fetch. */
+/* A partition whose new replicas may still need disk space, because of this write or of an earlier move. */
 struct transfer {
     const char *topic;
     const struct partition_assignment *partition;
@@ -25,7 +25,7 @@ static void clear_transfer(void *item)
     broker_ids_unref(t->added);
 }
 
-static void add_written(struct space_check *s, const struct move *m)
+static void add_written_move(struct space_check *s, const struct move *m)
 {
     const struct partition_assignment *p =
             topic_cache_partition(s->topics, s->admin->mirror, m->topic, m->partition, NULL);
@@ -47,7 +47,7 @@ static bool adds_to_receiver(const struct space_check *s, const struct partition
     return false;
 }
 
-static void add_running(struct space_check *s, const struct reassignment_entry *e)
+static void add_other_move(struct space_check *s, const struct reassignment_entry *e)
 {
     if (!e->topic || !e->replicas)
         return;
@@ -92,8 +92,8 @@ static void measure_hosted(const struct space_check *s, Space *space)
     disk_space_measure(q, &names, space);
 }
 
-/* Only the broker is bound, because the byte counts change all the time and would make every confirmation fail. */
-static void tell(const struct admin *a, const struct space_warning *w, struct plan *plan)
+/* The review binds only the broker's id. The byte counts change all the time, and would fail every confirmation. */
+static void report_space_warning(const struct admin *a, const struct space_warning *w, struct plan *plan)
 {
     plan_warn(plan, "%s", w->text);
     if (w->overflows < 0 || !a->write->review)
@@ -103,7 +103,7 @@ static void tell(const struct admin *a, const struct space_warning *w, struct pl
     review_bind(a->write->review, term, "no");
 }
 
-static void check(struct space_check *s, Space *space, bool has_waited, struct plan *plan)
+static void check_transfers(struct space_check *s, Space *space, bool has_waited, struct plan *plan)
 {
     const struct admin *a = s->admin;
     g_autoptr(Bytes) listing = lookup_data(a->mirror, REASSIGN_PARTITIONS);
@@ -115,7 +115,7 @@ static void check(struct space_check *s, Space *space, bool has_waited, struct p
     }
     reassignment_keep_last(listed);
     for (guint i = 0; i < listed->len; i++)
-        add_running(s, &g_array_index(listed, struct reassignment_entry, i));
+        add_other_move(s, &g_array_index(listed, struct reassignment_entry, i));
     if (a->write->query->kind.remote_brokers)
         ask_brokers(s, space);
     else if (a->write->query->reader)
@@ -131,7 +131,7 @@ static void check(struct space_check *s, Space *space, bool has_waited, struct p
     for (guint i = 0; i < warnings->len; i++) {
         const struct space_warning *w = &g_array_index(warnings, struct space_warning, i);
         if (!has_waited || w->overflows >= 0)
-            tell(a, w, plan);
+            report_space_warning(a, w, plan);
     }
 }
 
@@ -143,8 +143,8 @@ void reassign_check_space(const struct admin *a, struct batch *b, struct plan *p
     g_array_set_clear_func(transfers, clear_transfer);
     struct space_check s = {a, b->topics, transfers, named, receivers};
     for (guint i = moves->len; i-- > 0;) /* the last entry of a partition counts */
-        add_written(&s, &g_array_index(moves, struct move, i));
+        add_written_move(&s, &g_array_index(moves, struct move, i));
     bool asks_for_cordons = b->kind != BATCH_CANCEL && reassign_can_cordon(a);
     if (g_hash_table_size(receivers) > 0 || asks_for_cordons)
-        check(&s, b->facts.space, /* has_waited= */ b->kind == BATCH_WAITING, plan);
+        check_transfers(&s, b->facts.space, /* has_waited= */ b->kind == BATCH_WAITING, plan);
 }

@@ -41,7 +41,7 @@ static struct broker_change *change_of(GHashTable *changes, int32_t broker)
 
 /* Returns the replicas that must be copied. Fills `changes`, which maps a broker id to its struct broker_change. Gains
  * and losses are relative to the targets of the moves that already run. */
-static struct amount add_up(const struct admin *a, const struct batch *b, GHashTable *changes)
+static struct amount count_copies(const struct admin *a, const struct batch *b, GHashTable *changes)
 {
     struct amount copies = {0};
     for (guint i = 0; i < b->moves->len; i++) {
@@ -114,7 +114,7 @@ void reassign_tell_totals(const struct admin *a, const struct batch *b, GString 
 {
     g_autoptr(GHashTable) changes = g_hash_table_new_full(NULL, NULL, NULL, g_free);
     const struct move_limits limits = mover_limits(a->mover);
-    struct amount copies = add_up(a, b, changes);
+    struct amount copies = count_copies(a, b, changes);
     if (copies.replicas == 0)
         g_string_append(text, "; copies nothing");
     else

@@ -28,7 +28,7 @@ static const char *topic_of(const char *path)
     return path_child_of(path, "/config/topics");
 }
 
-static void finish(struct slice *s, const char *path)
+static void finish_entity(struct slice *s, const char *path)
 {
     guint at;
     if (g_ptr_array_find_with_equal_func(s->open, path, g_str_equal, &at))
@@ -58,16 +58,16 @@ void config_writer_fail(struct config_writer *w, const char *path, int err, cons
             err == EACCES ? " (a throttle needs DescribeConfigs and AlterConfigs on the cluster and the topics)" : "");
 }
 
-static void fail(struct slice *s, const char *path, int err, const char *why)
+static void fail_entity(struct slice *s, const char *path, int err, const char *why)
 {
     config_writer_fail(s->w, path, err, why);
-    finish(s, path);
+    finish_entity(s, path);
 }
 
 static void fail_all(struct slice *s, int err, const char *why)
 {
     while (s->open->len > 0)
-        fail(s, s->open->pdata[0], err, why);
+        fail_entity(s, s->open->pdata[0], err, why);
 }
 
 static void mark_in_doubt(const struct config_writer *w, const struct throttle_change *c)
@@ -94,7 +94,7 @@ void config_writer_record(const struct mover *m, const struct throttle_change *c
 
 /* ---- the next change of an entity ---- */
 
-static GArray *results_of(const struct throttle_change *c)
+static GArray *config_edits_of(const struct throttle_change *c)
 {
     GArray *edits = config_edits_new();
     for (const struct throttle_edit *e = c->edits; e < c->edits + c->n; e++)
@@ -105,7 +105,7 @@ static GArray *results_of(const struct throttle_change *c)
 static int put_znode(const struct config_writer *w, const struct throttle_change *c, const struct tree_node *node,
         struct txn *txn, char **ret_why)
 {
-    g_autoptr(GArray) edits = results_of(c);
+    g_autoptr(GArray) edits = config_edits_of(c);
     g_autoptr(GHashTable) after = config_pairs(node->now);
     for (const struct throttle_edit *e = c->edits; e < c->edits + c->n; e++)
         if (e->after)
@@ -122,7 +122,7 @@ static int put_znode(const struct config_writer *w, const struct throttle_change
     if (err != 0)
         return err;
     g_autofree char *topic = topic_of(c->path) ? path_join("/brokers/topics", topic_of(c->path)) : NULL;
-    /* The config may be missing because the topic is being deleted, and must not return then. */
+    /* The config may be missing because the topic is being deleted. This check then keeps it from being recreated. */
     if (topic && !node->exists)
         txn_check(txn, topic, -1);
     znode_put(txn, c->path, value, node->exists ? &node->seen : NULL);
@@ -198,10 +198,10 @@ static GPtrArray *next_changes(struct slice *s, struct txn *txn)
         guint before = changes->len;
         int err = add_change(w, path, changes, txn, &why);
         if (err != 0) {
-            fail(s, path, err, why);
+            fail_entity(s, path, err, why);
         } else if (changes->len == before) {
             g_hash_table_remove(w->mover->failures, path);
-            finish(s, path);
+            finish_entity(s, path);
         }
     }
     return changes;
@@ -246,7 +246,7 @@ static void write_znodes(struct slice *s)
 
 /* ---- as requests: a slice has either topics or one broker ---- */
 
-static int32_t addressee(const char *path)
+static int32_t recipient_of(const char *path)
 {
     int32_t broker;
     return !topic_of(path) && path_number(path_name(path), &broker) ? broker : TO_CONTROLLER;
@@ -301,7 +301,7 @@ static void send_changes(struct slice *s, GPtrArray *changes)
     g_autoptr(Request) r = alter_request(changes);
     AUTO_QUERY q;
     mover_begin_query(s->w->mover, s->w->deadline_ms, &q);
-    const struct route route = query_route(&q, addressee(s->open->pdata[0]));
+    const struct route route = query_route(&q, recipient_of(s->open->pdata[0]));
     request_call(r, &route);
     for (guint i = 0; i < changes->len;) {
         const struct throttle_change *c = changes->pdata[i];
@@ -311,12 +311,12 @@ static void send_changes(struct slice *s, GPtrArray *changes)
             config_writer_record(s->w->mover, changes->pdata[i++]);
             continue;
         }
-        fail(s, c->path, r->err, r->why);
+        fail_entity(s, c->path, r->err, r->why);
         g_ptr_array_remove_index(changes, i);
     }
 }
 
-static bool shows(struct mirror *m, const struct throttle_change *c)
+static bool tree_shows_change(struct mirror *m, const struct throttle_change *c)
 {
     g_autoptr(Bytes) data = lookup_data(m, c->path);
     g_autoptr(GHashTable) config = config_pairs(data);
@@ -334,10 +334,10 @@ static void await_shown(struct slice *s, GPtrArray *changes)
         bool gives_up = read_configs(s->w, s->open, NULL) != 0 || monotonic_ms() >= end_ms;
         for (guint i = changes->len; i-- > 0;) {
             const struct throttle_change *c = changes->pdata[i];
-            bool shown = shows(s->w->mover->state.config.tree, c);
+            bool shown = tree_shows_change(s->w->mover->state.config.tree, c);
             if (!shown && gives_up) {
                 mark_in_doubt(s->w, c);
-                finish(s, c->path);
+                finish_entity(s, c->path);
             }
             if (shown || gives_up)
                 g_ptr_array_remove_index(changes, i);
@@ -358,14 +358,14 @@ static void write_requests(struct slice *s)
 static void prepare_requests(struct slice *s)
 {
     g_autofree char *why = NULL;
-    int32_t broker = addressee(s->open->pdata[0]);
+    int32_t broker = recipient_of(s->open->pdata[0]);
     bool down = broker != TO_CONTROLLER && !lookup_is_registered(s->w->mover->state.config.tree, broker);
     int err = down ? explain(EHOSTDOWN, &why, "broker %d is not running", broker) : read_configs(s->w, s->open, &why);
     if (err != 0)
         fail_all(s, err, why);
 }
 
-/* ---- both ---- */
+/* ---- as znodes or as requests ---- */
 
 guint config_writer_send(struct config_writer *w, const GPtrArray *paths, guint from)
 {

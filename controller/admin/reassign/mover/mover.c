@@ -7,8 +7,8 @@
 
 /* ---- events ---- */
 
-/* A move on a live cluster can take hours, so --wait does not wait for it. */
-static gen_t held_for_moves(const struct mover *m, gen_t gen)
+/* Marks `gen` as background work on a live cluster. A move can take hours there, so --wait does not wait for it. */
+static gen_t generation_to_hold(const struct mover *m, gen_t gen)
 {
     return m->state.config.kind.remote_brokers ? settle_background(gen) : gen;
 }
@@ -24,18 +24,18 @@ void mover_unlock_and_release(struct mover *m, gen_t one, gen_t other)
 {
     pthread_mutex_unlock(&m->lock);
     if (one != 0)
-        settle_release(m->config.settle, held_for_moves(m, one));
+        settle_release(m->config.settle, generation_to_hold(m, one));
     if (other != 0)
-        settle_release(m->config.settle, held_for_moves(m, other));
+        settle_release(m->config.settle, generation_to_hold(m, other));
 }
 
 /* Wakes the thread and unlocks the mutex. If the reconciler has unprocessed events, `.state/settled` waits for them as
  * part of generation `gen`, which the caller holds. */
-static void wake(struct mover *m, gen_t gen)
+static void wake_and_unlock(struct mover *m, gen_t gen)
 {
     gen_t newer = 0;
     if (!m->is_stopping && reconciler_has_news(&m->state) && (m->news_gen == 0 || gen < m->news_gen)) {
-        settle_hold(m->config.settle, held_for_moves(m, gen));
+        settle_hold(m->config.settle, generation_to_hold(m, gen));
         newer = m->news_gen;
         m->news_gen = gen;
     }
@@ -43,10 +43,10 @@ static void wake(struct mover *m, gen_t gen)
     mover_unlock_and_release(m, newer, 0);
 }
 
-static void wake_now(struct mover *m)
+static void wake_now_and_unlock(struct mover *m)
 {
     gen_t gen = settle_hold_now(m->config.settle);
-    wake(m, gen);
+    wake_and_unlock(m, gen);
     settle_release(m->config.settle, gen);
 }
 
@@ -70,7 +70,7 @@ void mover_feed(struct mover *m, const struct commit *commit)
         return;
     pthread_mutex_lock(&m->lock);
     reconciler_feed(&m->state, commit);
-    wake(m, commit->gen);
+    wake_and_unlock(m, commit->gen);
 }
 
 uint64_t mover_settling(struct mover *m)
@@ -78,7 +78,7 @@ uint64_t mover_settling(struct mover *m)
     pthread_mutex_lock(&m->lock);
     uint64_t told = m->skips_reported;
     reconciler_retry(&m->state);
-    wake_now(m);
+    wake_now_and_unlock(m);
     return told;
 }
 
@@ -112,7 +112,7 @@ static struct bytes *listing_with_queue(const struct reconciler *r)
     return reassignment_encode(entries, NULL);
 }
 
-void mover_show(struct mover *m, gen_t gen)
+void mover_show_queue(struct mover *m, gen_t gen)
 {
     g_autoptr(Bytes) before = m->cover;
     m->cover = listing_with_queue(&m->state);
@@ -191,7 +191,7 @@ void mover_end_write(struct mover *m, enum txn_fate fate)
         mover_add_to_batch(m, m->write.sent);
     reconciler_end_write(&m->state, &m->write, fate, monotonic_ms());
     m->is_active = m->state.pacer.is_active || !throttle_ledger_is_empty(m->state.ledger);
-    mover_show(m, m->gen);
+    mover_show_queue(m, m->gen);
     pthread_mutex_unlock(&m->lock);
 }
 
@@ -203,8 +203,8 @@ void mover_release_semaphore(void *mover, enum txn_fate fate)
     pthread_mutex_lock(&m->lock);
     mover_add_own_moves_to_batch(m);
     m->semaphore = SEMAPHORE_FREE;
-    wake(m, gen);
-    settle_release(m->config.settle, held_for_moves(m, gen));
+    wake_and_unlock(m, gen);
+    settle_release(m->config.settle, generation_to_hold(m, gen));
 }
 
 struct move_write *mover_begin_write(struct mover *m, struct plan *plan)
@@ -226,7 +226,7 @@ void mover_set_max_moves(struct mover *m, int32_t limit)
     pthread_mutex_lock(&m->lock);
     m->state.limits.max_moves = limit;
     pacer_wake(&m->state, monotonic_ms());
-    wake_now(m);
+    wake_now_and_unlock(m);
 }
 
 /* ---- creation and destruction ---- */

@@ -1,11 +1,12 @@
 #pragma once
 /*
- * Carries out the partition moves and throttle edits that moves/reconciler.h decides on. One thread runs the steps.
+ * Carries out the partition moves and throttle edits that moves/reconciler.h decides on. The `mover` thread runs the
+ * steps. A user's write runs on the planner thread and starts its first moves itself, because its caller needs the
+ * outcome. Queued moves are not stored; the mirror only adds them to what admin/reassign_partitions shows.
  *
- * That thread and users' writes exclude each other with a binary semaphore. Only its holder sends requests about moves,
- * or changes the reconciler's queue and ledger. The thread holds it during one step. A write holds it until its
- * transaction has ended, which may happen on another thread. A write runs on the planner thread because it needs its
- * own errno and transaction. A waiting write gets the semaphore before the next step does.
+ * The mover thread and users' writes exclude each other with a binary semaphore. Only its holder sends requests about
+ * moves, or changes the reconciler's queue and ledger. The thread holds it during one step. A write holds it until its
+ * transaction has ended, which may happen on another thread. A waiting write gets the semaphore before the next step.
  *
  * A `struct plan` is the planned outcome of one file operation (fs/tree/policy.h), and not a reassignment plan.
  * Generations (gen_t) tell `.state/settled` what to wait for; see fs/base/settle.h.
@@ -68,8 +69,8 @@ struct ended_moves {
     int64_t partitions, bytes;
     int64_t unsized; /* the partitions that ended before their size was read, and so are not in `bytes` */
 };
-/* Counts the moves that have ended since the mount last saw none, or none of the present ones. `unfinished` maps the
- * TOPIC-PARTITION of each running or waiting move to the bytes (int64_t *) that it copies, or to UNKNOWN. */
+/* Counts the ended moves, and restarts at 0 when all remembered moves have ended. `unfinished` maps the TOPIC-PARTITION
+ * of each running or waiting move to the bytes (int64_t *) that it copies, or to UNKNOWN. */
 struct ended_moves mover_count_ended(struct mover *m, GHashTable *unfinished);
 
 /* These implement `settling` and `settled` of struct policy. */
@@ -103,8 +104,8 @@ void mover_join(const struct admin *a, struct plan *plan);
 
 /* The state may also be read after mover_stop(). */
 const struct reconciler *mover_state(const struct mover *m);
-/* Makes the running moves of `entries` (struct reassignment_entry) this mount's, together with any throttle that an
- * earlier attempt has left. A trial only adds the warnings. Returns whether there is such a throttle. */
+/* Makes this mount the owner of the running moves of `entries` (struct reassignment_entry), and of any throttle that an
+ * earlier attempt has left. With `is_trial`, it only adds the warnings. Returns whether there is such a throttle. */
 bool mover_take_over(const struct admin *a, const GArray *entries, bool is_trial, struct plan *plan);
 /* Warns if `rate` for the `own` moves (struct reassignment_entry) replaces that of another client's running move. */
 void mover_warn_of_shared_rates(const struct admin *a, const GArray *own, struct throttle_rate rate, struct plan *plan);

@@ -39,19 +39,19 @@ struct mover {
 /* Unlocks the mutex, and then releases each generation that is not 0. A release may answer a reader of `.state/settled`
  * on this thread. */
 void mover_unlock_and_release(struct mover *m, gen_t one, gen_t other);
-/* Holds the current generation for `gen` or `work_gen`, and returns it. */
+/* Holds the current generation and returns it. The caller stores it in `m->gen` or `m->work_gen`. */
 gen_t mover_hold_now(struct mover *m);
-/* These begin and end a write. The second also applies `m->write`. */
+/* These begin and end a write. Releasing the semaphore also applies `m->write` to the reconciler. */
 void mover_acquire_semaphore(struct mover *m);
 completion_function mover_release_semaphore;
 /* Makes admin/reassign_partitions list the queued moves too. The caller holds the lock and `gen`. */
-void mover_show(struct mover *m, gen_t gen);
+void mover_show_queue(struct mover *m, gen_t gen);
 /* Applies `m->write`, and keeps the semaphore. */
 void mover_end_write(struct mover *m, enum txn_fate fate);
 
 /* ---- progress.c; the caller holds the lock ---- */
 
-/* Call these before and after a user's write. */
+/* Call the first before a user's write, and the others after it. They update `batch` and `moved_topics`. */
 void mover_forget_ended_batch(struct mover *m);
 void mover_add_to_batch(struct mover *m, const GArray *moves);
 void mover_add_own_moves_to_batch(struct mover *m);
@@ -60,7 +60,7 @@ void mover_add_own_moves_to_batch(struct mover *m);
 
 /* Brings the tree's moves and brokers up to date. Returns 0, or an errno with a reason. */
 int mover_read_moves(struct mover *m, int64_t deadline_ms, char **ret_why);
-/* Does the same, and then reads the throttles of other clients' moves. `ret_others` may be NULL. */
+/* Calls mover_read_moves(), and then reads the throttles of other clients' moves. `ret_others` may be NULL. */
 int mover_refresh(struct mover *m, int64_t deadline_ms, struct other_moves *ret_others, char **ret_why);
 struct config_writer;
 /* Updates the configs at these paths. The caller has just called mover_refresh(). */

@@ -1,10 +1,10 @@
-/* Remembers the moves of the current batch. Kafka forgets a move when it ends, so a progress bar needs this memory. */
+/* Remembers moves until all of them have ended. Kafka forgets a move when it ends, but a progress bar must count it. */
 #include "controller/admin/reassign/mover/mover_core.h"
 #include "controller/readers/fields.h"
 #include "fs/base/clock.h"
 
-/* The caller holds the lock. */
-static GArray *own_moves(struct mover *m)
+/* Returns this mount's running and waiting moves (struct reassignment_entry). The caller holds the lock. */
+static GArray *list_own_moves(struct mover *m)
 {
     GArray *moves = started_moves_running(&m->state.started, m->state.config.tree, monotonic_ms());
     move_queue_list(&m->state.queue, /* waiting= */ true, moves);
@@ -12,7 +12,7 @@ static GArray *own_moves(struct mover *m)
 }
 
 /* A size that is known replaces the earlier one, because a partition grows during its move. */
-static void remember(struct mover *m, const char *name, int64_t bytes)
+static void remember_move(struct mover *m, const char *name, int64_t bytes)
 {
     if (bytes >= 0 || !g_hash_table_contains(m->batch, name))
         g_hash_table_replace(m->batch, g_strdup(name), g_memdup2(&bytes, sizeof bytes));
@@ -24,7 +24,7 @@ void mover_forget_ended_batch(struct mover *m)
         g_hash_table_remove_all(m->moved_topics);
     if (g_hash_table_size(m->batch) == 0)
         return;
-    g_autoptr(GArray) moves = own_moves(m);
+    g_autoptr(GArray) moves = list_own_moves(m);
     if (moves->len == 0)
         g_hash_table_remove_all(m->batch);
 }
@@ -34,14 +34,14 @@ void mover_add_to_batch(struct mover *m, const GArray *moves)
     for (guint i = 0; i < moves->len; i++) {
         const struct reassignment_entry *e = &g_array_index(moves, struct reassignment_entry, i);
         g_autofree char *name = partition_name(e->topic, e->partition);
-        remember(m, name, UNKNOWN);
+        remember_move(m, name, UNKNOWN);
         g_hash_table_add(m->moved_topics, g_strdup(e->topic));
     }
 }
 
 void mover_add_own_moves_to_batch(struct mover *m)
 {
-    g_autoptr(GArray) moves = own_moves(m);
+    g_autoptr(GArray) moves = list_own_moves(m);
     mover_add_to_batch(m, moves);
 }
 
@@ -68,7 +68,7 @@ struct ended_moves mover_count_ended(struct mover *m, GHashTable *unfinished)
     }
     g_hash_table_iter_init(&it, unfinished);
     while (g_hash_table_iter_next(&it, &name, &bytes))
-        remember(m, name, *(int64_t *)bytes);
+        remember_move(m, name, *(int64_t *)bytes);
     pthread_mutex_unlock(&m->lock);
     return ended;
 }

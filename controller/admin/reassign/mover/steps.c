@@ -31,7 +31,7 @@ static void read_step(struct mover *m)
     pacer_read(&m->state, result, monotonic_ms());
 }
 
-/* On a hosted cluster, the moves start with the plan's transaction. */
+/* Commits the plan's transaction, which starts the moves on a hosted cluster. */
 static enum start_outcome commit_plan(const struct mover *m, struct plan *plan)
 {
     store_commit_in(m->config.store, m->gen, plan->txn);
@@ -99,7 +99,8 @@ static void edit_step(struct mover *m, const GPtrArray *paths)
     throttle_edited(&m->state, count, w.err != 0, monotonic_ms());
 }
 
-/* The lag that a new replica reports can be 0 long before it has caught up, so the sizes of the logs are compared. */
+/* Adds how many bytes the move's slowest copy is behind its leader. The lag that a new replica reports can be 0 long
+ * before it has caught up, so the sizes of the logs are compared. */
 static void add_sample(GArray *samples, const struct inventory *v, const struct reassignment_entry *move)
 {
     const struct partition_info *p = topic_partition_info(inventory_topic(v, move->topic), move->partition);
@@ -139,7 +140,7 @@ static void measure_step(struct mover *m)
 
 /* ---- the loop; the static functions before run() are called with the lock held ---- */
 
-static void carry_out(struct mover *m, struct step step)
+static void run_step(struct mover *m, struct step step)
 {
     m->semaphore = SEMAPHORE_STEP;
     m->gen = m->work_gen;
@@ -161,7 +162,7 @@ static void carry_out(struct mover *m, struct step step)
 
 /* Once the reconciler has processed all events, their generation is merged into `work_gen`, which keeps the older of
  * the two. Returns the other one for the caller to release, or 0. */
-static gen_t hand_over_news(struct mover *m)
+static gen_t merge_news_generation(struct mover *m)
 {
     if (m->news_gen == 0 || reconciler_has_news(&m->state))
         return 0;
@@ -176,14 +177,14 @@ static int64_t advance(struct mover *m)
 {
     bool queue_may_change = m->state.pacer.has_news;
     struct step step = reconciler_next(&m->state, monotonic_ms());
-    gen_t newer = hand_over_news(m), finished = 0;
+    gen_t newer = merge_news_generation(m), finished = 0;
     m->is_active = m->state.pacer.is_active || !throttle_ledger_is_empty(m->state.ledger);
     if (m->work_gen == 0 && (step.type != STEP_WAIT || step.delays_settled || queue_may_change))
         m->work_gen = mover_hold_now(m);
     if (queue_may_change)
-        mover_show(m, m->news_gen != 0 ? MIN(m->news_gen, m->work_gen) : m->work_gen);
+        mover_show_queue(m, m->news_gen != 0 ? MIN(m->news_gen, m->work_gen) : m->work_gen);
     if (step.type != STEP_WAIT) {
-        carry_out(m, step);
+        run_step(m, step);
     } else if (!step.delays_settled) {
         finished = m->work_gen;
         m->work_gen = 0;

@@ -18,7 +18,7 @@ static int64_t deadline_of(const struct admin *a)
 
 /* ---- reading ---- */
 
-static void read_others(struct mover *m, int64_t deadline_ms, struct other_moves *ret)
+static void read_other_throttles(struct mover *m, int64_t deadline_ms, struct other_moves *ret)
 {
     AUTO_QUERY q;
     mover_begin_query(m, deadline_ms, &q);
@@ -43,11 +43,11 @@ int mover_refresh(struct mover *m, int64_t deadline_ms, struct other_moves *ret_
     if (err != 0)
         return err;
     pthread_mutex_lock(&m->lock);
-    /* A running cleanup may already be past the brokers of the moves that have just ended. */
+    /* Ended moves are not forgotten during a cleanup, which may already have edited the configs of their brokers. */
     if (!m->state.cleanup.paths)
         throttle_forget_ended(&m->state, monotonic_ms());
     pthread_mutex_unlock(&m->lock);
-    read_others(m, deadline_ms, ret_others);
+    read_other_throttles(m, deadline_ms, ret_others);
     return 0;
 }
 
@@ -65,7 +65,7 @@ void mover_edit_all(struct config_writer *w, const GPtrArray *paths)
             config_writer_fail(w, paths->pdata[i], err, why);
             return;
         }
-        read_others(w->mover, w->deadline_ms, NULL);
+        read_other_throttles(w->mover, w->deadline_ms, NULL);
         refreshed_ms = monotonic_ms();
     }
 }
@@ -84,7 +84,7 @@ static int refresh_and_warn(
     return err;
 }
 
-/* Nothing is changed here, so a failure is only a warning. */
+/* This changes nothing in the cluster, so a failure to read the running moves is only a warning. */
 void mover_foresee_rate(const struct admin *a, struct throttle_rate rate, struct plan *plan)
 {
     const struct source_port *source = &a->readers->config.source;
@@ -143,7 +143,7 @@ static GPtrArray *prepare_start(struct mover *m, const GArray *entries, int64_t 
     pthread_mutex_unlock(&m->lock);
     if (entries->len == 0 || m->state.limits.rate.bytes == 0)
         return g_ptr_array_new();
-    read_others(m, deadline_ms, NULL);
+    read_other_throttles(m, deadline_ms, NULL);
     return throttle_update(&m->state, THROTTLE_STARTING);
 }
 
@@ -173,7 +173,7 @@ void mover_throttle(const struct admin *a, const GArray *moves, struct plan *pla
 
 /* Returns the value that the transaction writes to admin/reassign_partitions. Returns NULL if the transaction deletes
  * that znode or does not touch it. */
-static const struct bytes *document_in(const struct txn *txn)
+static const struct bytes *listing_written_by(const struct txn *txn)
 {
     for (size_t i = txn->n_ops; i-- > 0;)
         if (strcmp(txn->ops[i].path, REASSIGN_PARTITIONS) == 0)
@@ -185,7 +185,7 @@ void mover_join_with_semaphore(const struct admin *a, struct plan *plan)
 {
     struct config_writer w = {.mover = a->mover, .deadline_ms = deadline_of(a)};
     GArray *started = a->write->started;
-    g_autoptr(GArray) entries = started ? g_array_ref(started) : reassignment_entries(document_in(plan->txn));
+    g_autoptr(GArray) entries = started ? g_array_ref(started) : reassignment_entries(listing_written_by(plan->txn));
     g_autoptr(GPtrArray) paths = prepare_start(a->mover, entries, w.deadline_ms);
     config_writer_add(&w, paths, plan->txn);
     plan->plan_again |= a->mover->write.changes->len > 0;
@@ -194,7 +194,7 @@ void mover_join_with_semaphore(const struct admin *a, struct plan *plan)
 
 void mover_join(const struct admin *a, struct plan *plan)
 {
-    if (!a->mover || plan->type != PLAN_TXN || plan->carried_out || !document_in(plan->txn))
+    if (!a->mover || plan->type != PLAN_TXN || plan->carried_out || !listing_written_by(plan->txn))
         return;
     mover_begin_write(a->mover, plan);
     mover_join_with_semaphore(a, plan);

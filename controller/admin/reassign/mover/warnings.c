@@ -47,8 +47,8 @@ static GHashTable *read_rates(struct query *q, GHashTable *brokers)
     return by_rate;
 }
 
-/* The warning names each adopted rate, because it may have replaced a standing rate that only the earlier mount's log
- * still has. */
+/* The warning names each rate that is taken over. That rate may have replaced an operator's own, which is then recorded
+ * only in the earlier mount's log. */
 void mover_warn_of_takeover(const struct admin *a, const struct takeover *t, struct plan *plan)
 {
     g_autoptr(GPtrArray) unread = text_sorted_keys(t->unread);
@@ -76,10 +76,8 @@ void mover_warn_of_takeover(const struct admin *a, const struct takeover *t, str
                 &THROTTLE_FILE[1]);
 }
 
-/* ---- a rate that others share ---- */
-
 /* Formats a rate like "10K (10000 bytes a second)". An unknown or invalid value is returned as it is. */
-static char *rate_words(const char *value)
+static char *describe_rate(const char *value)
 {
     static const char *const suffixes[] = {"", "K", "M", "G"};
     gint64 number;
@@ -150,12 +148,12 @@ void mover_warn_of_shared_rates(const struct admin *a, const GArray *own, struct
     g_autoptr(GHashTable) shared = g_hash_table_new(NULL, NULL);
     g_autoptr(GPtrArray) affected = find_affected(a->write->query, own, others, shared);
     g_autoptr(GHashTable) by_rate = read_rates(a->write->query, shared);
-    g_autofree char *value = g_strdup_printf("%" PRId64, rate.bytes), *ours = rate_words(value);
+    g_autofree char *value = g_strdup_printf("%" PRId64, rate.bytes), *ours = describe_rate(value);
     g_hash_table_remove(by_rate, value);
     g_autoptr(GPtrArray) rates = text_sorted_keys(by_rate);
     for (guint i = 0; i < rates->len; i++) {
         const GPtrArray *brokers = g_hash_table_lookup(by_rate, rates->pdata[i]);
-        g_autofree char *theirs = rate_words(rates->pdata[i]), *list = moves_list(brokers);
+        g_autofree char *theirs = describe_rate(rates->pdata[i]), *list = moves_list(brokers);
         g_autofree char *names = text_list(affected, REVIEW_MAX_PARTITIONS);
         plan_warn(plan,
                 "this replaces the rate %s with %s on broker%s %s, also for the running moves of other clients: %s",
