@@ -18,8 +18,6 @@ void acl_edits_clear(struct acl_edits *edits)
     g_clear_pointer(&edits->expected, g_array_unref);
 }
 
-/* ---- lines and documents ---- */
-
 static const char *skip_blanks(const char *at, const char *end)
 {
     at += encoding_mark(at, (size_t)(end - at));
@@ -28,7 +26,7 @@ static const char *skip_blanks(const char *at, const char *end)
     return at;
 }
 
-/* A newline in a string ends it too, so that the parser can refuse it. */
+/* Returns the end of the JSON object, or NULL. A newline in a string ends it too, so that the parser can refuse it. */
 static const char *document_end(const char *at, const char *end)
 {
     bool quoted = false;
@@ -45,7 +43,7 @@ static const char *document_end(const char *at, const char *end)
     return NULL;
 }
 
-/* The end of the line or document that begins here; NULL: it is not finished. */
+/* Returns the end of the line or document that begins at `at`, or NULL if it is not finished. */
 static const char *item_end(const char *at, const char *end)
 {
     if (at < end && *at == '{')
@@ -69,9 +67,7 @@ bool acl_text_is_line(const char *text, size_t len)
     return g_regex_match_simple("^-?(allow|deny)[ \\t]+\\w+[ \\t]", start, G_REGEX_CASELESS | G_REGEX_RAW, 0);
 }
 
-/* ---- one line ---- */
-
-/* Ends the next word in place, and moves to the one after it. */
+/* Returns the word at `*at`, which it terminates in place, and advances `*at` to the next word. */
 static char *take_word(char **at)
 {
     char *word = *at, *end = word + strcspn(word, BLANKS);
@@ -80,7 +76,7 @@ static char *take_word(char **at)
     return word;
 }
 
-/* Other text could be a password that was meant for another file. */
+/* Quotes the word only if it looks like a keyword. Other text could be a password that was meant for another file. */
 static int refuse_word(const char *word, const char *wanted, char **ret_why)
 {
     enum { SHOWN = 40 };
@@ -96,7 +92,7 @@ static int8_t operation_of(const struct dialect *d, const char *word)
     return (int8_t)(acl_is_operation(d, name) ? acl_operation_number(name) : 0);
 }
 
-static bool has_invisible(const char *text)
+static bool has_invisible_character(const char *text)
 {
     for (; *text; text = g_utf8_next_char(text)) {
         gunichar c = g_utf8_get_char(text);
@@ -106,21 +102,22 @@ static bool has_invisible(const char *text)
     return false;
 }
 
-/* The principal is the rest of the line, so it would take in whatever else a mistake has put there. */
-static const char *why_misread(const char *host, const char *principal)
+/* Returns why the host or principal looks like a mistake, or NULL. The principal is the rest of the line, so it would
+ * otherwise absorb stray text, such as a comment. */
+static const char *why_entry_is_suspect(const char *host, const char *principal)
 {
     size_t type = strspn(principal, LETTERS G_CSET_DIGITS "-_.");
     const char *hash = strstr(principal, " #");
     if (type == 0 || principal[type] != ':')
         return "the fourth field is no TYPE:NAME; " FORM ". Quote the line, or the shell expands the *";
-    if (has_invisible(host) || has_invisible(principal))
+    if (has_invisible_character(host) || has_invisible_character(principal))
         return "the host or principal has a tab or an invisible character. If that is meant, write the entry as JSON";
     if (hash && (hash[2] == ' ' || !memchr(principal, '=', (size_t)(hash - principal)))) /* as in OU=Team #1 */
         return "a comment needs a line of its own. If the # is part of the principal, write the entry as JSON";
     return NULL;
 }
 
-/* `ret` points into the line. */
+/* Splits the line in place. The strings of `ret` point into it. */
 static int parse_entry(const struct dialect *d, char *line, struct acl *ret, char **ret_why)
 {
     const char *permission = take_word(&line), *operation = take_word(&line);
@@ -134,7 +131,7 @@ static int parse_entry(const struct dialect *d, char *line, struct acl *ret, cha
         return refuse_word(permission, "Allow or Deny", ret_why);
     if (ret->operation == 0)
         return refuse_word(operation, "an operation such as All, Read, Write or Describe", ret_why);
-    const char *misread = why_misread(host, line);
+    const char *misread = why_entry_is_suspect(host, line);
     return misread ? explain(EINVAL, ret_why, "%s", misread) : 0;
 }
 

@@ -5,18 +5,18 @@
  */
 #include "controller/kafka/acl.h"
 
-enum { MAX_APPENDED_ACLS = 10000 }; /* in one text: each is compared with the others */
+enum { MAX_APPENDED_ACLS = 10000 }; /* The limit for one write, as each entry is compared with all others. */
 
 /* All are lists of struct acl. Of two lines for the same entry, the later counts. */
 struct acl_edits {
     GArray *add, *remove;
-    GArray *expected; /* those that are removed before any line has added them */
+    GArray *expected; /* the removed entries that no earlier line has added, which the file should already have */
 };
 void acl_edits_clear(struct acl_edits *edits);
 
-/* The length of the whole lines and documents at the start of the text. */
+/* Returns the length of the complete lines and documents at the start of the text. */
 size_t acl_text_finished(const char *text, size_t len);
-/* 0, or an errno with a reason. `ret` is to be cleared in both cases. */
+/* Returns 0, or an errno with a reason. The caller clears `ret` in both cases. */
 int acl_text_parse(const struct dialect *d, const char *text, size_t len, struct acl_edits *ret, char **ret_why);
-/* Does the text begin like such a line? */
+/* Returns whether the text begins like an ACL line, with a permission and an operation. */
 bool acl_text_is_line(const char *text, size_t len);

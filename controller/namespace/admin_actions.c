@@ -18,7 +18,7 @@
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
 
-/* Such as the result of `jq '."retention.ms" = "-1"'`. */
+/* Refuses a config key that is outside the "config" object, as in the result of `jq '."retention.ms" = "-1"'`. */
 static int check_misplaced_keys(const struct dialect *d, const struct bytes *document, char **ret_why)
 {
     g_autoptr(cJSON) doc = json_parse(document->data, document->len, NULL);
@@ -29,7 +29,7 @@ static int check_misplaced_keys(const struct dialect *d, const struct bytes *doc
     return 0;
 }
 
-/* A line is refused, but a document may be a backup. */
+/* A log level has no effect here. A line with one is refused, but a document may be a backup, and gets a warning. */
 static void warn_of_log_levels(
         const struct dialect *d, const char *path, const struct bytes *stored, const GArray *edits, struct plan *ret)
 {
@@ -45,8 +45,9 @@ static void warn_of_log_levels(
     }
 }
 
-/* The kernel refuses the next write to this name without asking kafkafs, so only the first write can give advice. */
-static void point_to_data(struct mirror *tree, const char *user, struct plan *ret)
+/* Says that a new user's file has become a directory. The kernel refuses the next write to that name without asking
+ * kafkafs, so only the first write can give this advice. */
+static void hint_at_data_file(struct mirror *tree, const char *user, struct plan *ret)
 {
     g_autofree char *directory = mirror_offer_path(tree, user + 1);
     g_autofree char *text =
@@ -65,7 +66,7 @@ void plan_config_write(const struct actions *a, const struct request *r, struct 
                                               admin_kind(&a->admin).polled, r->value, edits, &why)
                                     : config_text_whole(&a->admin.dialect, r->path, stored,
                                               admin_kind(&a->admin).polled, r->value, edits, &document, &why);
-    /* A correction discards the held write of its key even if it is mistyped too. */
+    /* The claim discards an earlier held write of the same key, even if this write is refused as mistyped. */
     for (guint i = 0; a->admin.write->review && r->type == REQ_APPEND && i < edits->len; i++)
         review_claim(a->admin.write->review, r->path, g_array_index(edits, struct config_edit, i).key);
     bool maybe_cut = !g_str_has_suffix(r->value->data, "\n");
@@ -82,7 +83,7 @@ void plan_config_write(const struct actions *a, const struct request *r, struct 
     g_free(why);
     if (document)
         warn_of_log_levels(&a->admin.dialect, r->path, stored, edits, ret);
-    /* Unlike the close after `>`, a rename can report an error. */
+    /* A rename can report an error, so it is refused if it drops a protected key. The close after `>` cannot. */
     enum config_scope whole = document || r->replace ? SCOPE_DOCUMENT : SCOPE_LINES;
     const struct alter_config op = {.path = r->path,
             .scope = r->type == REQ_APPEND ? SCOPE_KEYS : whole,
@@ -94,7 +95,7 @@ void plan_config_write(const struct actions *a, const struct request *r, struct 
     bool is_new_user = path_child_of(r->path, "/config/users") && !mirror_exists(a->admin.mirror, r->path);
     admin_alter_config(&a->admin, &op, ret);
     if (is_new_user && ret->type == PLAN_TXN && r->context == CONTEXT_TREE)
-        point_to_data(a->admin.mirror, r->path, ret);
+        hint_at_data_file(a->admin.mirror, r->path, ret);
 }
 
 void plan_acl_append(
@@ -107,7 +108,7 @@ void plan_acl_append(
         ret->type = PLAN_NOTHING;
         return;
     }
-    if (a->write->review) /* a correction discards the held write even if it is mistyped too */
+    if (a->write->review) /* The claim discards an earlier held write, even if this write is refused. */
         review_claim(a->write->review, r->path, NULL);
     if (err != 0)
         plan_refuse_with(ret, err, why);
@@ -136,7 +137,7 @@ static void warn_of_unknown_field(const cJSON *doc, struct plan *ret)
         plan_warn(ret, "the field \"%s\" is not part of a plan and has no effect", text_clip(field));
 }
 
-/* Without an admin operation the plan is stored as it is, and the hosted controller reads it. */
+/* Stores the plan as it was written, without an admin operation. The hosted controller then reads it. */
 static void store_reassignment(
         const struct admin *a, const struct request *r, struct bytes *stored, GArray *entries, struct plan *ret)
 {
@@ -165,7 +166,7 @@ bool plan_reassignment(
                 why, bootstrap);
     }
     g_autoptr(GArray) entries = reassignment_entries(stored);
-    /* On kafka://, the operation always refuses these, after it has read the topics again. */
+    /* On kafka://, admin_reassign() always refuses missing partitions, after it has read the topics again. */
     if (!admin_kind(a).polled && strict_refuse_partitions(a, entries, EINVAL, ret))
         return true;
     bool is_operation = a->checks_writes || mover_is_pacing(a->mover);
@@ -196,7 +197,7 @@ bool plan_election(const struct actions *a, const struct request *r, cJSON *doc,
     return true;
 }
 
-/* A notification for a name that is not encoded makes brokers forget that user's credentials. */
+/* Refuses a name that is not percent-encoded. Its notification would make brokers forget that user's credentials. */
 bool plan_notification(
         const struct actions *a, const struct request *r, cJSON *doc, struct bytes *stored, struct plan *ret)
 {
@@ -243,7 +244,7 @@ bool plan_config_removal(const struct actions *a, const struct request *r, struc
 {
     if (a->admin.checks_writes)
         return plan_entity_removal(&a->admin, r, ret);
-    /* Without checks, this is a plain removal. The update only shows which keys go. */
+    /* Without checks, this is a plain removal. `u` is prepared only to warn of the throttles that are removed. */
     const struct alter_config op = {.path = r->path, .scope = SCOPE_NODE};
     __attribute__((cleanup(entity_update_clear))) struct entity_update u = {.op = &op};
     __attribute__((cleanup(plan_clear))) struct plan trial = {0};
@@ -254,7 +255,7 @@ bool plan_config_removal(const struct actions *a, const struct request *r, struc
     return true;
 }
 
-/* Users stay in ZooKeeper, unless their name is a mistake. */
+/* Removes the config only if its name lacks Kafka's percent-encoding. Other users are left to the row's rules. */
 bool plan_user_removal(const struct actions *a, const struct request *r, struct plan *ret)
 {
     g_autofree char *encoded = config_encoded_path(&a->admin.dialect, r->path);

@@ -1,15 +1,15 @@
 #pragma once
-/* File operations on configurations, ACLs and the controller's request files, as admin operations. */
+/* Turns file operations on configs, ACLs and the controller's request files into admin operations. */
 #include <cjson/cJSON.h>
 #include "controller/namespace/actions.h"
 
-/* A write or `>>` line for a FORMAT_CONFIG node. */
+/* Plans a whole value, or lines appended with `>>`, for a FORMAT_CONFIG node. */
 void plan_config_write(const struct actions *a, const struct request *r, struct plan *ret);
-/* Lines and documents that are appended to an ACL file. */
+/* Plans the lines and documents that are appended to an ACL file. */
 void plan_acl_append(
         const struct admin *a, const struct request *r, const struct acl_resource *resource, struct plan *ret);
-/* Removes all ACLs or all keys of a node with PATH_ENTITY. Returns false if Kafka cannot read its name, because it then
- * configures nothing. */
+/* Removes all ACLs or all keys of a node with PATH_ENTITY. Returns false if Kafka cannot parse the node's name, because
+ * such a node configures nothing. */
 bool plan_entity_removal(const struct admin *a, const struct request *r, struct plan *ret);
 
 /* ---- operations of paths.c ---- */

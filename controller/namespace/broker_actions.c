@@ -22,7 +22,7 @@ static void kill_broker(void *ctx, const char *path, gen_t gen, void (*answer)(v
     brokers->kill(brokers->ctx, broker_of(path), gen, answer, arg);
 }
 
-/* A registration without a session was written by hand in a raw mount. There is no broker behind it. */
+/* Returns whether a broker is behind the registration. One without a session was written by hand, with -o raw. */
 static bool has_session(const struct actions *a, const char *path)
 {
     struct zstat stat;
@@ -40,7 +40,7 @@ bool refuse_registration(const struct request *r, struct plan *ret)
 bool plan_registration(const struct actions *a, const struct request *r, struct plan *ret)
 {
     bool removes = r->type == REQ_UNLINK || r->type == REQ_RMDIR;
-    /* The touch of a registration starts a broker that is dying, and changes nothing for one that runs. */
+    /* Touching an existing registration restarts its broker only if that is dying or has a failed log dir. */
     bool starts = (r->type == REQ_CREATE && r->value->len == 0) || (r->type == REQ_TOUCH && has_session(a, r->path));
     if (r->type == REQ_RENAME)
         plan_refuse(ret, EPERM, "a broker's registration cannot be renamed or replaced");
@@ -63,7 +63,7 @@ bool refuse_controller(const struct request *r, struct plan *ret)
     return !removes;
 }
 
-/* A raw mount may change the node, but not make it. */
+/* Refuses to create `controller` or to rename a file to it, even with -o raw. A raw mount may still change its data. */
 bool plan_controller(const struct actions *a, const struct request *r, struct plan *ret)
 {
     bool creates = r->type == REQ_CREATE || r->type == REQ_MKDIR || g_strcmp0(r->new_path, "/controller") == 0;

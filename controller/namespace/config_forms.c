@@ -9,7 +9,7 @@
 #define BLANKS " \t"
 #define KEY_CHARACTERS G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS ".-_"
 
-/* Does `key=` begin here? With `any`, the key may be a plugin's or a misspelled one. */
+/* Returns whether the text begins with `key=` for a known key. With `any`, a plugin's or misspelled key counts too. */
 static bool begins_setting(const struct config_entity *e, const char *text, bool any)
 {
     size_t len = strspn(text, KEY_CHARACTERS);
@@ -25,7 +25,8 @@ static bool begins_setting(const struct config_entity *e, const char *text, bool
            (any && g_ascii_islower(*key) && strchr(key, '.'));
 }
 
-/* As part of the first value, a second setting could put a password where it is not hidden. Returns its separator. */
+/* Returns the name of the separator before a second setting in the value, or NULL. If that setting were stored as part
+ * of the first value, a password in it would not be hidden. */
 static const char *find_second_setting(const struct config_entity *e, const char *key, const char *value)
 {
     const struct config_def *def = config_entity_def(e, key);
@@ -44,8 +45,8 @@ static const char *find_second_setting(const struct config_entity *e, const char
     return NULL;
 }
 
-/* A backslash at the end of a word may belong to a password. */
-static bool is_continued(const char *value, size_t len)
+/* A backslash directly after a word does not count, because it may belong to a password. */
+static bool ends_with_continuation(const char *value, size_t len)
 {
     return len > 0 && value[len - 1] == '\\' && (len == 1 || strchr("," BLANKS, value[len - 2]));
 }
@@ -64,7 +65,7 @@ int config_forms_read(const struct config_entity *e, const char *key, char *valu
     if (separator)
         return explain(EINVAL, ret_why, "%s: another setting follows a %s; write one setting per line", text_clip(key),
                 separator);
-    if (is_continued(value, len))
+    if (ends_with_continuation(value, len))
         return explain(EINVAL, ret_why, "%s: a backslash does not continue a line here; write the value on one line",
                 text_clip(key));
     if (len < 2 || value[0] != '[' || value[len - 1] != ']' || (!def && is_json(value, len)))

@@ -15,7 +15,7 @@ bool live_rules_is_foreign(const char *path)
     return path_row_of(path)->znodes.create == ZNODE_UNREAD;
 }
 
-static bool is_invalid(const struct dialect *d, struct mirror *m, const char *path)
+static bool is_missing_or_invalid(const struct dialect *d, struct mirror *m, const char *path)
 {
     g_autoptr(Bytes) data = lookup_data(m, path), stored = NULL;
     g_autofree char *why = NULL;
@@ -24,14 +24,14 @@ static bool is_invalid(const struct dialect *d, struct mirror *m, const char *pa
     return !data || schema_check_name(path, &why) != 0 || schema_check_value(d, path, data, &stored, NULL, &why) != 0;
 }
 
-static bool allows(const struct admin *a, enum znode_rule rule, const struct op *op)
+static bool rule_allows(const struct admin *a, enum znode_rule rule, const struct op *op)
 {
     return rule == ZNODE_YES || (rule != ZNODE_RAW && !a->guard) ||
            (rule == ZNODE_PREFIX && op->flags & CREATE_SEQUENTIAL) || (rule == ZNODE_MKDIR && !op->data) ||
-           (rule == ZNODE_REPAIR && is_invalid(&a->dialect, a->mirror, op->path));
+           (rule == ZNODE_REPAIR && is_missing_or_invalid(&a->dialect, a->mirror, op->path));
 }
 
-/* The root's pzxid changes whenever a controller comes or goes. */
+/* The root's pzxid changes whenever a controller comes or goes, so it shows if one ran after the marker was created. */
 static bool controller_may_have_seen(struct mirror *m, const char *marker)
 {
     struct zstat root, stat;
@@ -52,7 +52,7 @@ static bool refuse_marker_removal(const struct admin *a, const char *path, struc
     return true;
 }
 
-static char *with_name(const char *text, const char *path)
+static char *fill_in_name(const char *text, const char *path)
 {
     char buf[NAME_MAX_BYTES + 1];
     g_autofree char *name = path_component(path, 2), *word = text_shell_word(name_encode(name ? name : "", buf));
@@ -79,7 +79,7 @@ static bool refuse_op(const struct admin *a, const struct op *op, struct plan *p
     }
     const struct znode_rules *rules = &path_row_of(op->path)->znodes;
     enum znode_rule rule = removes ? rules->remove : op->type == OP_CREATE ? rules->create : rules->set;
-    if (allows(a, rule, op))
+    if (rule_allows(a, rule, op))
         return false;
     struct acl_resource resource;
     g_autofree char *command =
@@ -87,7 +87,7 @@ static bool refuse_op(const struct admin *a, const struct op *op, struct plan *p
     const char *advice = rules->instead;
     if (removes && write_removes_topic(a, op->path))
         advice = "removing its files does not delete a topic. " DELETE_TOPIC_ADVICE "{}";
-    g_autofree char *instead = with_name(advice, op->path);
+    g_autofree char *instead = fill_in_name(advice, op->path);
     if (command)
         plan_refuse(plan, EPERM,
                 "removing all ACLs of a resource can widen access. To replace the file, use cp, not mv. To remove "

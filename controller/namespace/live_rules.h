@@ -5,7 +5,7 @@
  */
 #include "controller/admin/admin.h"
 
-/* Makes a PLAN_TXN a refusal, with the command that works, if one of its operations is not allowed. */
+/* Refuses a PLAN_TXN if one of its operations is not allowed. The reason says what to do instead. */
 void live_rules_apply(const struct admin *a, struct plan *plan);
 /* Is this a node that neither the brokers nor the controller read? */
 bool live_rules_is_foreign(const char *path);

@@ -8,8 +8,6 @@
 #define BLANKS " \t"
 #define MECHANISM "scram[-_ ]?sha[-_ ]?\\d{1,4}"
 
-/* ---- recognizing the form ---- */
-
 static bool matches(GRegex **compiled, const char *pattern, const char *text, size_t len)
 {
     if (g_once_init_enter(compiled))
@@ -39,10 +37,8 @@ int password_refuse(char **ret_why)
             "SCRAM-SHA-512: echo \"SCRAM-SHA-512=[password=${PASSWORD:?}]\" >> config/users/NAME/.data");
 }
 
-/* ---- one value ---- */
-
 /* Moves past the blanks and the word, if the word is there. */
-static bool skip(const char **at, const char *word)
+static bool skip_word(const char **at, const char *word)
 {
     const char *start = *at + strspn(*at, BLANKS);
     if (!g_str_has_prefix(start, word))
@@ -51,7 +47,7 @@ static bool skip(const char **at, const char *word)
     return true;
 }
 
-/* Otherwise the login would fail with the password that was meant. */
+/* Returns why this may not be the password that the user meant, or NULL. Storing it would make logins fail. */
 static const char *why_ambiguous(const char *password)
 {
     if (!*password)
@@ -69,15 +65,15 @@ int password_parse(const char *value, char **ret_password, int32_t *ret_iteratio
 {
     const char *at = value;
     guint64 iterations = MIN_ITERATIONS;
-    bool good = skip(&at, "[");
-    if (good && skip(&at, "iterations=")) {
+    bool good = skip_word(&at, "[");
+    if (good && skip_word(&at, "iterations=")) {
         g_autofree char *digits = g_strndup(at, strspn(at, G_CSET_DIGITS));
         if (!g_ascii_string_to_unsigned(digits, 10, MIN_ITERATIONS, MAX_ITERATIONS, &iterations, NULL))
             return explain(EINVAL, ret_why, "iterations must be from %d to %d", MIN_ITERATIONS, MAX_ITERATIONS);
         at += strlen(digits);
-        good = skip(&at, ",");
+        good = skip_word(&at, ",");
     }
-    if (!good || !skip(&at, "password=") || !g_str_has_suffix(at, "]"))
+    if (!good || !skip_word(&at, "password=") || !g_str_has_suffix(at, "]"))
         return explain(EINVAL, ret_why,
                 "expected [password=PASSWORD] or [iterations=N,password=PASSWORD], and nothing else on the line");
     if (strlen(at) - 1 > MAX_PASSWORD_BYTES)

@@ -9,15 +9,15 @@
 
 enum { MAX_PASSWORD_BYTES = 1024 };
 
-/* Does the text hold that form, or a misspelling of it? */
+/* Returns whether the text contains a password in that form, even a misspelled one. */
 bool password_is_in(const char *text, size_t len);
-/* Does it begin like the name of a SCRAM mechanism, however spelled? */
+/* Returns whether the text begins with the name of a SCRAM mechanism, however it is spelled. */
 bool password_key_begins(const char *text, size_t len);
-/* For such a text that is no valid line of a user's file. */
+/* Returns EINVAL, with advice for a text that looks like a password but is not a valid line of a user's file. */
 int password_refuse(char **ret_why);
 
-/* `value` has its brackets. The outputs may be NULL. */
+/* Parses `[password=P]` or `[iterations=N,password=P]`. The outputs may be NULL. */
 int password_parse(const char *value, char **ret_password, int32_t *ret_iterations, char **ret_why);
-/* Replaces the passwords among the edits (config/config_edit.h) of a user with credentials. `cut`: the text had no
- * final newline. */
+/* Replaces the passwords among a user's edits (config/config_edit.h) with credentials. If `cut`, the text had no final
+ * newline, and a password is refused because it may be incomplete. */
 int password_derive(GArray *edits, bool cut, char **ret_why);

@@ -170,7 +170,7 @@ const struct path_row path_rows[] = {
     {"/isr_change_notification/*", 0, AREA_NONE, NOTIFICATION("isr_change_"), JSON(check_partition_list),
         .sequential = "isr_change_"},
 
-    /* An ACL's node has null data if its name is the beginning of a name with a slash. */
+    /* An ACL's znode can have null data: a resource named a/b needs a parent znode a. */
     {"/kafka-acl", PATH_DIRECTORY, AREA_OTHER, ACL(MKDIR)},
     {"/kafka-acl/*", PATH_DIRECTORY, AREA_OTHER, ACL(MKDIR), .has_local_directory = true, .only_if = is_resource_type},
     {"/kafka-acl/*", PATH_DIRECTORY, AREA_OTHER, ACL(GUARDED)},
@@ -206,7 +206,7 @@ const struct path_row path_rows[] = {
     {"/zookeeper/quota", PATH_DIRECTORY | PATH_PERMANENT, AREA_NONE, PERMANENT},
     {"/zookeeper/**", PATH_PERMANENT, AREA_NONE, PERMANENT},
 
-    /* These are no znodes. state/table.c says how they are read, and admin/confirm/confirm.c plans the held writes. */
+    /* These are not znodes. state/table.c says how they are read, and admin/confirm/confirm.c plans the held writes. */
     {"/.state/admin/create_topics", PLANNED_LINES, AREA_NONE, UNREAD, .state.lines = plan_create_topics},
     {"/.state/admin/delete_records", PLANNED_LINES, AREA_NONE, UNREAD, .state.lines = admin_delete_records},
     {"/.state/admin/max_moves", PLANNED_LINES | PATH_TAKES_NUMBER, AREA_NONE, UNREAD,

@@ -1,15 +1,15 @@
 #pragma once
 /*
- * One row for each pattern of paths: its format, its rules on each source, its guards and its operations. The table is
- * in paths.c. Its functions get the row's path in their request, and must not look up other rows, so that the table
- * depends on them and not the reverse. Pure; any thread.
+ * The table in paths.c has one row for each pattern of paths, with its format, rules, guards and operations. A row's
+ * functions get the path in their request. They must not look up other rows, so that the table depends on them and not
+ * the reverse. Pure; any thread.
  */
 #include "controller/namespace/actions.h"
 #include "controller/namespace/values.h"
 
 /* These continue enum path_flag, and fs/ ignores them. */
 enum {
-    PATH_MADE_NULL = PATH_POLICY_FLAG,           /* Kafka makes it with null data, so mkdir may too. */
+    PATH_MADE_NULL = PATH_POLICY_FLAG,           /* Kafka creates it with null data, so mkdir may too. */
     PATH_EPHEMERAL = PATH_POLICY_FLAG << 1,      /* It belongs to a broker's session. */
     PATH_NAMED_BY_TOPIC = PATH_POLICY_FLAG << 2, /* Its name is that of a topic. */
     PATH_NOT_KAFKAS = PATH_POLICY_FLAG << 3,     /* It is not below one of Kafka's top-level znodes. */
@@ -17,12 +17,12 @@ enum {
 
 enum name_rule { NAME_ANY, NAME_TOPIC, NAME_PARTITION, NAME_BROKER, NAME_BROKER_OR_DEFAULT };
 
-/* When a change that is no admin operation may go to the znodes of zk://, or of a hosted cluster with -o guard
- * (live_rules.c). This and the next enum begin at 1, so that a test can find a row that lacks them. */
+/* When a plain edit, which is no admin operation, may change a znode of zk:// or of a hosted cluster with -o guard
+ * (live_rules.c). This enum and the next begin at 1, so that a test can find a row that lacks them. */
 enum znode_rule {
     ZNODE_UNREAD = 1, /* always, because neither the brokers nor the controller read the node */
     ZNODE_YES,
-    ZNODE_PREFIX,  /* by its sequential prefix; otherwise as ZNODE_GUARDED */
+    ZNODE_PREFIX,  /* if it is created by its sequential prefix; otherwise as ZNODE_GUARDED */
     ZNODE_MKDIR,   /* as a directory without data; otherwise as ZNODE_GUARDED */
     ZNODE_REPAIR,  /* if the node is missing, or its name or value is invalid; otherwise as ZNODE_GUARDED */
     ZNODE_GUARDED, /* with -o noguard */
@@ -34,13 +34,13 @@ struct znode_rules {
     const char *instead; /* the advice in a refusal, in which {} stands for the topic or user in the path */
 };
 
-/* Which admin operations reach the path. On kafka://, only those change the cluster (polled_rules.c). On any source,
- * their plans can wait for brokers. */
+/* Which admin operations apply to the path. On kafka://, nothing else changes the cluster (polled_rules.c). On any
+ * source, planning an admin operation can wait for brokers. */
 enum admin_area {
     AREA_NONE = 1,
     AREA_OTHER,
     AREA_CONFIG,
-    AREA_NOTIFICATION, /* kafka:// accepts it and drops it, because its brokers need none. */
+    AREA_NOTIFICATION, /* kafka:// accepts a notification and drops it, because its brokers need none. */
     AREA_TOPIC,
     AREA_INSIDE_TOPIC,
 };
@@ -48,7 +48,7 @@ enum admin_area {
 /* What a request means. Each function may be NULL. If it is, or returns false, the request is a plain change of the
  * znode. actions.c calls them in this order. */
 struct path_operations {
-    /* Unlike the others, it applies with -o raw too. A rename calls that of its target, and then that of its source. */
+    /* Only this function is called with -o raw too. A rename calls the target's first, and then the source's. */
     bool (*always)(const struct actions *a, const struct request *r, struct plan *ret);
     /* Returns true if it has refused the request. It is also asked before a value is written, without the value. */
     bool (*guard)(const struct request *r, struct plan *ret);
@@ -60,12 +60,11 @@ struct path_operations {
     bool (*remove)(const struct actions *a, const struct request *r, struct plan *ret);
 };
 
-/* The same for `.state`, where any other request is refused. They are apart because a znode can be called `.state`. */
+/* What a request in `.state` means. Others are refused. This is a separate struct, as a znode can be named `.state`. */
 struct state_operations {
     void (*mkdir)(const struct actions *a, const struct request *r, struct plan *ret);
     bool (*rmdir)(const struct actions *a, const struct request *r, struct plan *ret);
-    /* `text` has the finished lines of one write(2), or a JSON object. It has no NUL, byte
-     * order mark or CR. */
+    /* `text` has the finished lines of one write(2), or a JSON object. It has no NUL, byte order mark or CR. */
     void (*lines)(const struct admin *a, const char *text, struct plan *ret);
     char *(*why_malformed)(const char *text, size_t len); /* as in struct path_traits */
 };
@@ -77,7 +76,7 @@ struct path_row {
     struct znode_rules znodes;
     bool has_local_directory;          /* kafka:// may make and remove it while it is empty, in the mount only. */
     bool (*only_if)(const char *path); /* The row matches only paths that this accepts. May be NULL. */
-    bool (*is_offered)(const struct admin *a); /* Without this, PATH_PLANNED holds in every writable mount. */
+    bool (*is_offered)(const struct admin *a); /* If it returns false, PATH_PLANNED is off. May be NULL. */
 
     enum node_format format;
     value_check check;                                      /* of FORMAT_JSON */
@@ -108,5 +107,5 @@ bool path_is_known(const char *path);
 bool path_is_sequential_prefix(const struct path_row *row, const char *path);
 /* Returns the names of Kafka's top-level znodes, ended by NULL. */
 const char *const *path_roots(void);
-/* For mirror_new(). */
+/* Returns whether the znode is shown as a directory even without children. It is a callback for mirror_new(). */
 bool kafka_always_directory(void *unused, const char *path);

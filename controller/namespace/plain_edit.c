@@ -22,8 +22,8 @@ struct side {
     const struct bytes *data;
 };
 
-/* A command that produces the data as the mount shows it, and redirects it. */
-static char *emit(const char *path, const char *name, struct side s, bool raw, const char *redirection)
+/* Returns a shell command that prints the data as the mount shows it, followed by `redirection` and the file's name. */
+static char *data_command(const char *path, const char *name, struct side s, bool raw, const char *redirection)
 {
     g_autoptr(GString) text = g_string_new_len(s.data->data, s.data->len);
     g_autofree char *file = g_strconcat(name, s.directory ? "/.data" : "", NULL);
@@ -32,9 +32,9 @@ static char *emit(const char *path, const char *name, struct side s, bool raw, c
     return undo_write_command(text->str, text->len, redirection, file);
 }
 
-static char *restoring(const char *path, const char *name, struct side old, struct side now, bool raw)
+static char *restore_command(const char *path, const char *name, struct side old, struct side now, bool raw)
 {
-    g_autofree char *word = text_shell_word(name), *write = old.data ? emit(path, name, old, raw, ">") : NULL;
+    g_autofree char *word = text_shell_word(name), *write = old.data ? data_command(path, name, old, raw, ">") : NULL;
     if (!old.exists)
         return g_strdup_printf("%s %s", now.directory ? "rmdir" : "rm", word);
     if (!now.exists && old.directory)
@@ -42,11 +42,11 @@ static char *restoring(const char *path, const char *name, struct side old, stru
     return write ? g_steal_pointer(&write) : g_strdup_printf("rm %s/.data", word);
 }
 
-static char *unchanged(const char *path, const char *name, struct side old, struct side now, bool raw)
+static char *unchanged_condition(const char *path, const char *name, struct side old, struct side now, bool raw)
 {
     g_autofree char *word = text_shell_word(name);
     if (now.data) {
-        g_autofree char *compare = emit(path, name, now, raw, "| cmp -s -");
+        g_autofree char *compare = data_command(path, name, now, raw, "| cmp -s -");
         return g_strdup_printf("%s || cmp_failed %s%s", compare, word, now.directory ? "/.data" : "");
     }
     if (now.exists && !old.exists)
@@ -64,7 +64,7 @@ static bool may_show(const char *path, const struct bytes *data)
     return data && data->len > 0 && !path_has(path, PATH_SECRET) && !has_password(data);
 }
 
-static const char *why_impossible(const struct op *op, const struct bytes *old, bool ephemeral, bool raw)
+static const char *why_undo_is_impossible(const struct op *op, const struct bytes *old, bool ephemeral, bool raw)
 {
     if (ephemeral)
         return "the node was ephemeral";
@@ -91,19 +91,19 @@ static void undo_op(struct mirror *m, const struct op *op, bool raw, struct plan
     mirror_unlock(m);
     struct side now = {
             op->type != OP_DELETE, old.directory || !op->data || path_has(op->path, PATH_DIRECTORY), op->data};
-    const char *impossible = why_impossible(op, data, ephemeral, raw);
+    const char *impossible = why_undo_is_impossible(op, data, ephemeral, raw);
     if (impossible) {
         bool shown = may_show(op->path, data) && data->len <= MAX_SHOWN;
         undo_comment(plan, NULL, "%s%s%s", impossible, shown ? "; old value: " : "", shown ? data->data : "");
         return;
     }
     g_autofree char *name = g_strconcat(g_ascii_isalnum(op->path[1]) ? "" : "./", op->path + 1, NULL);
-    g_autofree char *command = restoring(op->path, name, old, now, raw);
+    g_autofree char *command = restore_command(op->path, name, old, now, raw);
     if (!live_rules_is_foreign(op->path) || (op->data && op->data->len > MAX_SHOWN)) {
         undo_comment(plan, command, "this script cannot tell whether it is safe");
         return;
     }
-    g_autofree char *condition = unchanged(op->path, name, old, now, raw);
+    g_autofree char *condition = unchanged_condition(op->path, name, old, now, raw);
     undo_step(plan, condition, command);
 }
 
@@ -155,8 +155,8 @@ static void check_for_znodes(const struct admin *a, void *raw, struct plan *plan
         live_rules_apply(a, plan);
 }
 
-/* Whatever is changed or removed has to be what the plan was made from. */
-static void bind_versions(const struct admin *a, void *raw, struct plan *plan)
+/* Makes each set and delete conditional on the znode's present version. If that changes, the write is planned again. */
+static void expect_current_versions(const struct admin *a, void *raw, struct plan *plan)
 {
     for (size_t i = 0; i < plan->txn->n_ops; i++) {
         struct op *op = &plan->txn->ops[i];
@@ -169,7 +169,7 @@ static void bind_versions(const struct admin *a, void *raw, struct plan *plan)
     }
 }
 
-/* The transaction is complete. If it removes a user's keys, that must not count as another client's change. */
+/* Forgets what these files showed, or the removal of a user's keys would count as another client's change. */
 static void forget_old_values(const struct admin *a, void *raw, struct plan *plan)
 {
     for (size_t i = 0; i < plan->txn->n_ops; i++)
@@ -181,7 +181,7 @@ static void check_for_requests(const struct admin *a, void *raw, struct plan *pl
     polled_rules_apply(a, plan);
 }
 
-/* Only the mount changes, so there is nothing to record. */
+/* On kafka://, a plain edit changes at most the mount's own tree, so there is no undo to record. */
 static void keep_in_mount(const struct admin *a, void *raw, struct plan *plan)
 {
     record_forget_undo(plan->record);
@@ -189,7 +189,7 @@ static void keep_in_mount(const struct admin *a, void *raw, struct plan *plan)
 
 void plain_edit_review(const struct admin *a, bool raw, struct plan *plan)
 {
-    static const struct operation type = {.prepare = bind_versions,
+    static const struct operation type = {.prepare = expect_current_versions,
             .review = review,
             .znodes = {.validate = check_for_znodes, .execute = forget_old_values},
             .requests = {.validate = check_for_requests, .execute = keep_in_mount},

@@ -1,6 +1,6 @@
 #pragma once
-/* A transaction that no admin operation has made, on a live cluster: its rules, and how it is undone. */
+/* Checks, reviews and records the undo of a plain edit, which is a transaction that no admin operation has made. */
 #include "controller/admin/admin.h"
 
-/* Runs it as an operation, unless `plan` is no such transaction. */
+/* Runs a plain edit as an operation, if the mount checks writes. Any other plan stays as it is. */
 void plain_edit_review(const struct admin *a, bool raw, struct plan *plan);

@@ -16,13 +16,13 @@ static bool is_empty(struct mirror *m, const char *path)
     return !data && (!children || children->len == 0);
 }
 
-static void refuse(const struct admin *a, const char *path, struct plan *plan)
+static void refuse_with_advice(const struct admin *a, const char *path, struct plan *plan)
 {
     g_autofree char *name = path_component(path, 2), *word = text_shell_word(name ? name : "NAME");
     enum admin_area area = path_row_of(path)->area;
     if (write_removes_topic(a, path))
         plan_refuse(plan, EPERM, "removing its files does not delete a topic. " DELETE_TOPIC_ADVICE "%s", word);
-    else if (area == AREA_INSIDE_TOPIC) /* not a wish to delete the whole topic */
+    else if (area == AREA_INSIDE_TOPIC) /* The user does not mean to delete the whole topic. */
         plan_refuse(plan, EPERM, "kafka:// cannot change this node. To move replicas, write admin/reassign_partitions");
     else if (area == AREA_TOPIC)
         plan_refuse(plan, EPERM,
@@ -54,7 +54,7 @@ bool polled_rules_begin(const struct actions *actions, const struct request *r, 
         if (r->type == REQ_TOUCH)
             ret->type = PLAN_NOTHING;
         else
-            refuse(a, path, ret);
+            refuse_with_advice(a, path, ret);
         return true;
     }
     if (row->area == AREA_NONE)
@@ -62,12 +62,13 @@ bool polled_rules_begin(const struct actions *actions, const struct request *r, 
     bool removes = r->type == REQ_UNLINK || (r->type == REQ_SET && !r->value);
     if (removes && (row->flags & PATH_ENTITY) && plan_entity_removal(a, r, ret))
         return true;
-    if (r->type == REQ_TOUCH) { /* reads it again */
+    if (r->type == REQ_TOUCH) { /* touch reads the node from the cluster again. */
         if (admin_reread(a, path_depth(path) < 3 ? "/" : path, ret))
             ret->type = PLAN_NOTHING;
         return true;
     }
-    /* The other operations read again themselves. Kafka lets a user create a topic that it may not describe. */
+    /* Reads a topic again before a write to it; other admin operations do that themselves. EACCES is ignored, because
+     * Kafka lets a user create a topic that the user may not describe. */
     bool is_of_topic = row->area == AREA_TOPIC || row->area == AREA_INSIDE_TOPIC;
     bool builds_topic = is_of_topic && r->type != REQ_UNLINK && r->type != REQ_RMDIR;
     if (builds_topic && !admin_reread(a, path, ret) && ret->err == EACCES)
@@ -90,6 +91,6 @@ void polled_rules_apply(const struct admin *a, struct plan *plan)
         g_autofree char *file = mirror_offer_path(a->mirror, encoded + 1);
         plan_refuse(plan, EINVAL, "Kafka percent-encodes this name; use %s", file);
     } else if (plan->txn->n_ops > 1 || !is_local || !row->has_local_directory) {
-        refuse(a, op->path, plan);
+        refuse_with_advice(a, op->path, plan);
     }
 }

@@ -56,7 +56,7 @@ char *restored_without_secrets(const struct admin *a, const char *path, const st
     return text;
 }
 
-static void refuse_other_topic(struct plan *ret)
+static void refuse_changed_topic(struct plan *ret)
 {
     plan_clear(ret);
     plan_refuse(ret, ENOENT, "its topic has been deleted or created since the removal");
@@ -67,12 +67,12 @@ bool restored_refuse_overwrite(const struct admin *a, const struct request *r, s
     if (!admin_reread(a, r->path, ret))
         return true;
     if (restored_topic_of(a->mirror, r->path) != r->topic) {
-        refuse_other_topic(ret);
+        refuse_changed_topic(ret);
         return true;
     }
     g_autoptr(Bytes) data = lookup_data(a->mirror, r->path);
     bool is_written = data != NULL;
-    /* A broker describes an empty config for each topic. */
+    /* A broker reports a config for every topic, so on kafka:// an empty one counts as not written. */
     if (data && admin_kind(a).polled && path_is_under(r->path, "/config")) {
         g_autoptr(GHashTable) pairs = config_pairs(data);
         is_written = g_hash_table_size(pairs) > 0;
@@ -82,8 +82,8 @@ bool restored_refuse_overwrite(const struct admin *a, const struct request *r, s
     return is_written;
 }
 
-/* A znode can have held a value that a write refuses, as from another version of Kafka. This stores it as it was. */
-static void keep_invalid(const struct admin *a, const struct request *r, struct plan *ret)
+/* Stores the old value as it was, even if a write refuses it as invalid. Another Kafka version may have written it. */
+static void restore_invalid_value(const struct admin *a, const struct request *r, struct plan *ret)
 {
     if (ret->type != PLAN_REFUSE || admin_kind(a).polled || (ret->err != EINVAL && ret->err != EPERM))
         return;
@@ -92,7 +92,7 @@ static void keep_invalid(const struct admin *a, const struct request *r, struct 
     plain_edit_review(a, /* raw= */ true, ret);
 }
 
-/* The topic can still be deleted between the plan and its commit. */
+/* Makes the write fail if the topic is deleted or replaced before the commit. */
 static void expect_topic(const struct admin *a, const struct request *r, struct plan *ret)
 {
     struct zstat seen = {.version = -1};
@@ -100,12 +100,12 @@ static void expect_topic(const struct admin *a, const struct request *r, struct 
     if (find_topic(a->mirror, path_name(r->path), &seen.czxid) == r->topic)
         txn_expect(ret->txn, txn_check(ret->txn, topic, -1), &seen);
     else
-        refuse_other_topic(ret);
+        refuse_changed_topic(ret);
 }
 
 void restored_finish_plan(const struct admin *a, const struct request *r, struct plan *ret)
 {
-    keep_invalid(a, r, ret);
+    restore_invalid_value(a, r, ret);
     if (ret->type != PLAN_TXN || admin_kind(a).polled)
         return;
     ret->txn->makes_room = true; /* The removal has succeeded on a full disk, so its undoing must too. */

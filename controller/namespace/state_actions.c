@@ -31,8 +31,8 @@ void plan_staged_offsets(const struct admin *a, const char *text, struct plan *r
     admin_stage_offsets(a, topic, text, ret);
 }
 
-/* Only a polled tree is looked at, because policy.describe can be asked about a znode under the mirror's lock. A polled
- * tree has no znode below `/.state`. */
+/* admin_is_kraft() reads the mirror, whose lock the caller of policy.describe may hold for a znode. Checking `polled`
+ * first avoids that, because a polled tree has no znode below `/.state`. */
 bool can_unregister(const struct admin *a)
 {
     return admin_kind(a).polled && admin_is_kraft(a);

@@ -8,6 +8,6 @@ void plan_group_offsets(const struct admin *a, const char *text, struct plan *re
 void plan_staged_members(const struct admin *a, const char *text, struct plan *ret);
 void plan_staged_offsets(const struct admin *a, const char *text, struct plan *ret);
 
-/* Is it a cluster on which the rmdir of `.state/brokers/B` unregisters a broker? */
+/* Returns whether rmdir of `.state/brokers/B` unregisters a broker on this cluster. */
 bool can_unregister(const struct admin *a);
 bool plan_unregistration(const struct actions *a, const struct request *r, struct plan *ret);

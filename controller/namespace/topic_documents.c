@@ -18,13 +18,11 @@ static bool check_document(const cJSON *doc, char **ret_why)
     int64_t number;
     if (!cJSON_IsObject(cJSON_GetObjectItemCaseSensitive(doc, "topics")))
         return json_fail(ret_why, "topics: expected an object, such as {\"orders\":{\"partitions\":3}}");
-    for (const cJSON *item = doc->child; item; item = item->next) /* it could be meant as a default for all */
+    for (const cJSON *item = doc->child; item; item = item->next) /* An unknown member could be meant as a default. */
         if (item != version && strcmp(item->string, "topics") != 0)
             return json_fail(ret_why, "%s: expected version or topics", text_clip(item->string));
     return !version || json_integer(version, 1, 1, &number) || json_fail(ret_why, "version must be 1");
 }
-
-/* ---- forms that people and templates write ---- */
 
 static void unquote_count(cJSON *count)
 {
@@ -142,7 +140,7 @@ static bool parse_topic(
     return json_fail(ret_why, "%s: topic \"%s\": %s", position, text_clip(topic->string), why);
 }
 
-/* These keys belong to the moves of one cluster, and name its brokers. */
+/* Drops the lists of throttled replicas, because they belong to the moves of one cluster and name its brokers. */
 static void drop_throttled_replicas(const struct admin *a, const char *topic, GArray *config, struct plan *plan)
 {
     for (guint i = config->len; i-- > 0;) {
@@ -218,7 +216,8 @@ static void plan_document(const struct admin *a, const char *text, struct plan *
     admin_apply_topics(a, (const struct create_topic *)(void *)wanted->data, wanted->len, ret);
 }
 
-/* A document is applied as soon as it is complete, which a surplus brace can make it before the writer has ended. */
+/* A document is applied as soon as its braces balance. After an extra `}`, the rest comes as a second text, whose
+ * refusal must say that the first part was applied. */
 void plan_topics(const struct admin *a, const char *text, struct plan *ret)
 {
     plan_document(a, text, ret);

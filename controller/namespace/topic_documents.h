@@ -4,7 +4,7 @@
 
 void plan_create_topics(const struct admin *a, const char *text, struct plan *ret);
 void plan_topics(const struct admin *a, const char *text, struct plan *ret);
-/* For path_traits.why_malformed. */
+/* Implements path_traits.why_malformed. The reason names the topic in or after which the syntax error is. */
 char *topics_why_malformed(const char *written, size_t len);
 
 /* The depth of a topic's name in struct json_key. */

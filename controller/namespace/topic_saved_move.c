@@ -22,9 +22,9 @@ static GArray *find_targets(
     return targets;
 }
 
-/* A topic that counts as moving has no plan in `.state/plans`. A hosted controller ignores a plan that repeats its
- * target, but the next controller resumes the move. */
-static char *remedy(const struct admin *a, const GArray *targets, bool stays_moving)
+/* Returns the command that drops the extra replicas. A topic that `stays_moving` has no plan in `.state/plans`. A
+ * hosted controller ignores a plan that repeats a move's target, but the next controller resumes the move. */
+static char *fix_command(const struct admin *a, const GArray *targets, bool stays_moving)
 {
     if (stays_moving && !admin_kind(a).remote_brokers)
         return g_strdup("rm controller");
@@ -48,7 +48,7 @@ bool saved_move_warn(const struct admin *a, const char *topic, const struct byte
     if (targets->len == 0)
         return false;
     bool stays_moving = !present && !admin_kind(a).polled; /* A znode's first value is stored as it was written. */
-    g_autofree char *names = reassignment_names(targets), *command = remedy(a, targets, stays_moving);
+    g_autofree char *names = reassignment_names(targets), *command = fix_command(a, targets, stays_moving);
     plan_warn(plan,
             "this assignment was saved during a move, so it has both the old and the new replicas of %s. To drop the "
             "extra replicas: %s",

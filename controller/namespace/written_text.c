@@ -20,13 +20,13 @@ struct bytes *written_text_clean(const struct bytes *text)
     return bytes_new(out->str, out->len);
 }
 
-static bool holds(const char *text, size_t len, const char *part)
+static bool contains(const char *text, size_t len, const char *part)
 {
     return memmem(text, len, part, strlen(part)) != NULL;
 }
 
-/* A line begins with `{` after a `}`, with no comma between them. */
-static bool holds_two_documents(const char *text, size_t len)
+/* Returns whether a line begins with `{` after a `}`, with no comma between them. */
+static bool has_two_documents(const char *text, size_t len)
 {
     char last = '\0';
     for (size_t i = 0; i < len; i++) {
@@ -38,7 +38,7 @@ static bool holds_two_documents(const char *text, size_t len)
     return false;
 }
 
-/* Web pages and word processors turn JSON's quotes into these. Inside a string they are valid. */
+/* Finds curly quotes outside of JSON strings. Web pages and word processors turn straight quotes into curly ones. */
 static bool has_curly_quotes(const char *text, size_t len)
 {
     bool is_json = false, in_string = false;
@@ -50,7 +50,7 @@ static bool has_curly_quotes(const char *text, size_t len)
             i++;
         else if (text[i] == '"')
             in_string = !in_string;
-        else if (!in_string && len - i >= 3 && (holds(text + i, 3, "\u201C") || holds(text + i, 3, "\u201D")))
+        else if (!in_string && len - i >= 3 && (contains(text + i, 3, "\u201C") || contains(text + i, 3, "\u201D")))
             return true;
     }
     return false;
@@ -67,13 +67,13 @@ char *written_text_why_refused(const char *text, size_t len)
         return g_strdup("an ACL line must be appended, with >>, to kafka-acl/TYPE/NAME or "
                         "kafka-acl-extended/prefixed/TYPE/NAME; a TYPE is Topic, Group, Cluster, TransactionalId, "
                         "DelegationToken or User");
-    if (holds(text, len, "during rollback"))
+    if (contains(text, len, "during rollback"))
         return g_strdup(
                 "this is the output of kafka-reassign-partitions.sh --execute. To roll back, write only its line "
                 "of JSON: grep '^{' FILE");
-    if (holds(text, len, "Current partition replica assignment") ||
-            holds(text, len, "Proposed partition reassignment configuration") ||
-            (holds(text, len, "\"replicas\"") && holds_two_documents(text, len)))
+    if (contains(text, len, "Current partition replica assignment") ||
+            contains(text, len, "Proposed partition reassignment configuration") ||
+            (contains(text, len, "\"replicas\"") && has_two_documents(text, len)))
         return g_strdup(
                 "the output of kafka-reassign-partitions.sh --generate contains two plans, the current assignment and "
                 "the proposed one. Write only the JSON of one; `tail -n 1` gives the proposed plan");
