@@ -42,41 +42,41 @@ static void note_event(void *events, const char *text)
     journal_event(events, "%s", text);
 }
 
-static void tell_kernel(void *ctx, const struct commit *commit)
+static void invalidate_kernel_caches(void *ctx, const struct commit *commit)
 {
     struct app *a = ctx;
     if (a->mountpoint) /* Only a kernel has caches. */
         mount_feed(a->mount, commit);
 }
 
-static void feed(void *ctx, struct commit *commit)
+static void publish_commit(void *ctx, struct commit *commit)
 {
     struct app *a = ctx;
     gen_t own = commit->gen, earlier = cluster_hold_cause(a->cluster, commit);
     if (earlier != 0)
         commit->gen = MIN(own, earlier);
-    if (!a->source.kind.hosted_brokers) /* its controller says nothing to us */
+    if (!a->source.kind.hosted_brokers) /* A controller that runs elsewhere logs no events here. */
         change_words(a->mirror, commit, note_event, a->events);
     mirror_apply(a->mirror, commit);
     gen_t cause = source_feed(&a->source, commit);
     if (cause != 0)
         commit->gen = cause;
     cluster_feed(a->cluster, commit);
-    tell_kernel(a, commit);
-    commit->gen = own; /* the store releases it */
+    invalidate_kernel_caches(a, commit);
+    commit->gen = own; /* The store releases the generation that it gave the commit. */
     if (cause != 0)
         settle_release(a->settle, cause);
     if (earlier != 0)
         settle_release(a->settle, earlier);
 }
 
-static void store_state(void *ctx, enum store_state state, const char *why)
+static void on_store_state(void *ctx, enum store_state state, const char *why)
 {
     struct app *a = ctx;
     source_connection(&a->source, state, why);
 }
 
-static void store_failed(void *ctx, const char *why)
+static void on_store_failure(void *ctx, const char *why)
 {
     struct app *a = ctx;
     journal_error(a->errors, EROFS, "/", "the store is now read-only: %s", why);
@@ -131,8 +131,8 @@ static void open_notices(struct app *a)
     journal_echo_to(a->errors, show_error, a);
 }
 
-/* Released versions accepted --ignore with any command, and never read the file. So a bad one only gets a warning
- * there. */
+/* Reads the file of --ignore or -o ignore. A bad file is an error for --status and for -o ignore. Otherwise it only
+ * gets a warning, because released versions accepted --ignore with any command, and never read the file. */
 static int open_ignore_file(struct app *a, char **ret_why)
 {
     const struct options *o = a->options;
@@ -183,11 +183,11 @@ static int open_cluster(struct app *a, char **why)
             .waits = o->wait,
             .strict = o->strict,
             .health = a->health,
-            .covered = tell_kernel,
+            .covered = invalidate_kernel_caches,
             .ctx = a,
     };
-    /* Left to itself, malloc raises both limits after the first large response, and each thread's heap then keeps that
-     * much for good. */
+    /* Fixed thresholds make malloc return the memory of large responses. By default it raises both after the first
+     * large response, and each thread's heap then keeps that much for good. */
     if (a->client) {
         mallopt(M_MMAP_THRESHOLD, 4 << 20);
         mallopt(M_TRIM_THRESHOLD, 8 << 20);
@@ -251,7 +251,7 @@ int app_open(struct app *a, char **why)
         journal_keep(a->events);
     a->mirror = mirror_new(kafka_always_directory, NULL);
     const struct store_config config = {
-            .now_ms = now_ms, .feed = feed, .failed = store_failed, .state = store_state, .ctx = a};
+            .now_ms = now_ms, .feed = publish_commit, .failed = on_store_failure, .state = on_store_state, .ctx = a};
     a->health.max_lag_ms = a->options->max_lag_ms >= 0 ? a->options->max_lag_ms : DEFAULT_MAX_LAG_MS;
     int rc = a->options->ignore ? open_ignore_file(a, why) : 0;
     if (rc == 0)
@@ -276,9 +276,9 @@ int app_open(struct app *a, char **why)
 
 void app_close(struct app *a)
 {
-    client_stop(a->client); /* whoever still asks is answered */
+    client_stop(a->client); /* This fails the requests that still wait for a broker. */
     source_close(&a->source);
-    cluster_free(a->cluster); /* its last answers go to the mount */
+    cluster_free(a->cluster); /* The mount must still be open, because it gets the cluster's last replies. */
     mount_close(a->mount);
     terminal_close(a->terminal);
     if (a->socket > 0)
@@ -297,7 +297,7 @@ void app_close(struct app *a)
 
 /* ---- running ---- */
 
-static void set(struct app *a, bool *flag)
+static void set_and_notify(struct app *a, bool *flag)
 {
     pthread_mutex_lock(&a->lock);
     *flag = true;
@@ -305,25 +305,25 @@ static void set(struct app *a, bool *flag)
     pthread_mutex_unlock(&a->lock);
 }
 
-static void *serve(void *arg)
+static void *serve_mount(void *arg)
 {
     struct app *a = arg;
     pthread_setname_np(pthread_self(), "fuse");
     a->served = mount_serve(a->mount);
-    if (a->socket > 0) /* A browser would wait for ever for its reply. */
+    if (a->socket > 0) /* Otherwise the reader of the socket would wait forever for a reply. */
         shutdown(a->socket, SHUT_RDWR);
-    set(a, &a->ended);
+    set_and_notify(a, &a->ended);
     eventfd_write(a->end_event, 1);
     return NULL;
 }
 
-static void *start(void *arg)
+static void *start_cluster(void *arg)
 {
     struct app *a = arg;
     pthread_setname_np(pthread_self(), "start");
     a->begun = cluster_start(a->cluster);
     if (a->begun == 0)
-        set(a, &a->started);
+        set_and_notify(a, &a->started);
     else
         mount_stop(a->mount);
     return NULL;
@@ -334,10 +334,10 @@ void app_stop(struct app *a)
     mount_stop(a->mount);
 }
 
-/* Serves until the mount is gone, while the brokers start. 0, or -errno: there is a thread too few. */
+/* Starts the cluster on a thread, and waits until the mount is gone. Returns 0, or -errno if a thread cannot start. */
 static int serve_and_start(struct app *a)
 {
-    int rc = -pthread_create(&a->starter, NULL, start, a);
+    int rc = -pthread_create(&a->starter, NULL, start_cluster, a);
     if (rc < 0) {
         mount_stop(a->mount);
         pthread_join(a->server, NULL);
@@ -366,7 +366,7 @@ int app_serve(struct app *a, char **why)
     pthread_mutex_init(&a->lock, NULL);
     pthread_cond_init(&a->changed, NULL);
     a->end_event = eventfd(0, EFD_CLOEXEC);
-    int rc = a->end_event < 0 ? -errno : -pthread_create(&a->server, NULL, serve, a);
+    int rc = a->end_event < 0 ? -errno : -pthread_create(&a->server, NULL, serve_mount, a);
     if (rc == 0)
         rc = serve_and_start(a);
     if (a->end_event >= 0)
@@ -382,7 +382,7 @@ int app_serve(struct app *a, char **why)
 
 /* ---- as a daemon ---- */
 
-static void stop(void *app)
+static void on_stop_signal(void *app)
 {
     app_stop(app);
 }
@@ -394,7 +394,7 @@ static int serve_until_signal(struct app *a, char **why)
         log_warning("cannot start the guardian process, so a kill -9 of kafkafs may leave programs that use the "
                     "mount hanging: %s",
                 procfs_is_mounted() ? strerror(-unguarded) : PROCFS_IS_MISSING);
-    int rc = signals_start(stop, a);
+    int rc = signals_start(on_stop_signal, a);
     if (rc < 0)
         return explain(rc, why, "cannot start a thread: %s", strerror(-rc));
     rc = app_serve(a, why);
@@ -405,7 +405,7 @@ static int serve_until_signal(struct app *a, char **why)
 int app_run_daemon(struct app *a, bool unmounts_if_killed)
 {
     g_autofree char *why = NULL;
-    if (address_space_is_limited()) /* Otherwise malloc reserves 64 MiB of it for each thread. */
+    if (address_space_is_limited()) /* By default, malloc reserves 64 MiB of address space for each thread. */
         mallopt(M_ARENA_MAX, 1);
     signals_block();
     int rc = guardian_begin(unmounts_if_killed);

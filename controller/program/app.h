@@ -1,6 +1,6 @@
 #pragma once
 /* Wires the parts together: store, mirror, cluster, mount. A plain mount, --run and --cat all go through it. Functions
- * that return an int return 0, or -errno with one line. */
+ * that return an int return 0, or -errno with a reason. */
 #include <pthread.h>
 #include "controller/program/options.h"
 #include "controller/source/source.h"
@@ -14,7 +14,7 @@ struct app {
     struct terminal *terminal; /* as in struct mount_config; closed with the app */
     /* Gets each line of `.state/errors`, and returns whether a terminal may show it too. May be NULL. */
     bool (*echo)(struct app *a, int err, const char *path, const char *line);
-    bool stderr_is_terminal; /* for --run: it then shows the lines that no other terminal does */
+    bool stderr_is_terminal; /* Set by --run. stderr then shows the errors that no other terminal shows. */
     /* Called once the cluster has started, on the thread of app_serve(). */
     void (*ready)(struct app *a);
     /* Called on that thread from then on, until the unmount. `ready` may set it. May be NULL. */
@@ -28,18 +28,18 @@ struct app {
     struct notices *notices; /* NULL with -o quiet */
     char *label;
     struct health_options health;
-    char *ignored; /* the path or the text in `health` */
+    char *ignored; /* owns the ignore file's path or text, which `health` points to */
     struct mirror *mirror;
-    struct client *client; /* NULL: no broker runs elsewhere */
+    struct client *client; /* NULL unless the cluster has remote brokers */
     struct cluster *cluster;
     struct mount *mount;
-    int socket; /* for fs/fuse/browser.h */
+    int socket; /* carries the FUSE requests if there is no kernel (fs/fuse/browser.h) */
     pthread_t server, starter;
     int end_event;        /* an eventfd, which is readable when the mount is gone */
     pthread_mutex_t lock; /* protects the members below */
     pthread_cond_t changed;
     bool started, ended;
-    int served, begun; /* 0 or -errno: what became of the two threads */
+    int served, begun; /* the results of mount_serve() and cluster_start() */
 };
 
 /* Returns what people call the cluster: --name, or else its first server or its path. It is printable, and to be
@@ -52,11 +52,11 @@ bool app_logs_to_stderr(const struct app *a);
 int app_open(struct app *a, char **ret_why);
 /* Serves until the mount is gone, or until app_stop(), while the brokers start. */
 int app_serve(struct app *a, char **ret_why);
-/* Any thread. */
+/* Makes app_serve() return. Any thread may call it. */
 void app_stop(struct app *a);
-/* Also after a failure, and without app_open(). */
+/* Frees all parts. It is also safe after a failed app_open(), or without one. */
 void app_close(struct app *a);
 
-/* All of these, as the daemon of a mount: with its signals, guardian and log. `unmounts_if_killed` is as for -o
- * auto_unmount. It has said on stderr why it has failed. */
+/* Opens, serves and closes the app as the daemon of a mount, with its signal thread, guardian and log.
+ * `unmounts_if_killed` acts like -o auto_unmount. If it fails, it prints why on stderr. */
 int app_run_daemon(struct app *a, bool unmounts_if_killed);

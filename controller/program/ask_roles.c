@@ -57,8 +57,9 @@ static Request *epochs_request(const GArray *searches)
     return r;
 }
 
-/* Returns whether the search goes on. An error such as an offline log dir leaves the replica unknown. */
-static bool take_result(struct search *s, int code)
+/* Applies the error code of one guess, and returns whether another guess is needed. An error such as an offline log dir
+ * leaves the replica unknown. */
+static bool narrow_search(struct search *s, int code)
 {
     struct surveyed_replica *r = s->replica;
     bool leads = code == KERR_NONE || code == OFFSET_NOT_AVAILABLE;
@@ -80,8 +81,8 @@ static bool take_result(struct search *s, int code)
     return s->high >= 0 && s->low <= s->high;
 }
 
-/* Leaves the searches that go on. Returns false if the broker did not respond. */
-static bool ask_once(
+/* Sends each search's guess, and removes the searches that have ended. Returns false if the broker did not respond. */
+static bool probe_epochs(
         struct client *client, struct mirror *tree, struct survey *survey, int32_t broker, GArray *searches)
 {
     g_autoptr(Request) r = epochs_request(searches);
@@ -99,7 +100,7 @@ static bool ask_once(
         const struct ListOffsetsResponse_ListOffsetsPartitionResponse *p = g_hash_table_lookup(codes, s->replica);
         if (p && p->ErrorCode == KERR_TOPIC_AUTHORIZATION_FAILED)
             survey_add_unseen(survey, "the leader epochs of the topics that this user may not describe");
-        else if (p && take_result(s, p->ErrorCode))
+        else if (p && narrow_search(s, p->ErrorCode))
             g_array_index(searches, struct search, kept++) = *s;
     }
     g_array_set_size(searches, kept);
@@ -114,7 +115,7 @@ static bool caches_have_current_isr(struct mirror *tree)
     return feature_decode(data, &version, &status, NULL) && status == 1;
 }
 
-/* The cache shows what the controller has last told the broker. */
+/* Adds topic ids, leaders, replicas and ISRs from the metadata cache, which has the controller's last update. */
 static void read_cache(struct mirror *tree, struct survey *survey, int32_t broker, const struct MetadataResponse *cache)
 {
     bool has_isr = caches_have_current_isr(tree);
@@ -142,14 +143,14 @@ void ask_roles(struct client *client, struct mirror *tree, struct survey *survey
     survey_forget_roles(survey);
     for (guint b = 0; names && b < survey->brokers->len; b++) {
         struct surveyed_broker *broker = survey->brokers->pdata[b];
-        if (!broker->has_cache) /* The report already says that it has not responded. */
+        if (!broker->has_cache) /* The report already says that this broker has not responded. */
             continue;
         g_autoptr(GArray) searches = g_array_new(FALSE, FALSE, sizeof(struct search));
         g_autoptr(Request) cache = all_topics_request();
         begin_searches(tree, survey, broker->id, topics, names, searches);
         bool responds = true;
         while (responds && searches->len > 0)
-            responds = ask_once(client, tree, survey, broker->id, searches);
+            responds = probe_epochs(client, tree, survey, broker->id, searches);
         request_send_to(cache, client, tree, broker->id);
         const struct MetadataResponse *response = request_wait(cache);
         /* A broker that has just started lists no brokers, and has not been told its roles. */

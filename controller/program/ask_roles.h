@@ -1,5 +1,5 @@
 #pragma once
-/* Asks the running brokers of a ZooKeeper-mode cluster what they do with their replicas, for --check. */
+/* For --check: asks the brokers of a ZooKeeper-mode cluster which of their replicas lead, and at which leader epoch. */
 #include "controller/check/survey.h"
 
 struct client;

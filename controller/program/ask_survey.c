@@ -31,10 +31,8 @@ static void note_failure(const struct asking *a, const Request *r, const char *w
             a->failures, key, g_strdup_printf("%s%s%d", others ? others : "", others ? "," : "", r->broker));
 }
 
-/* ---- requests ---- */
-
-/* A log dir without a cluster id was not read, or cannot be told from one of another cluster. */
-static bool is_local(const GPtrArray *local, int32_t broker)
+/* Only a log dir with a cluster id counts. Any other was not read, or may belong to another cluster. */
+static bool has_local_log_dirs(const GPtrArray *local, int32_t broker)
 {
     for (guint b = 0; b < local->len; b++) {
         const struct check_broker *known = local->pdata[b];
@@ -55,9 +53,7 @@ static Request *all_logs_request(void)
     return r;
 }
 
-/* ---- responses ---- */
-
-/* A future log is on its way between two log dirs of the broker, and the metadata log is no topic. */
+/* This skips future logs, which are moving between the broker's log dirs, and the metadata log, which is no topic. */
 static void add_logs(struct check_log_dir *dir, const struct DescribeLogDirsResponse_DescribeLogDirsResult *told)
 {
     WIRE_FOREACH (t, told->Topics) {
@@ -99,13 +95,13 @@ static void read_cache(const struct asking *a, struct surveyed_broker *broker, c
 }
 
 /* The responses can be large, so only those of a few brokers are kept at a time. */
-static void ask_some(const struct asking *a, const int32_t *ids, guint n)
+static void survey_brokers(const struct asking *a, const int32_t *ids, guint n)
 {
     g_autoptr(GPtrArray) logs = request_list_new(), caches = request_list_new();
     struct permissions permissions = {0};
     bool has_caches = !dialect_of(a->tree).kraft; /* A KRaft broker's cache is the metadata log. */
     for (guint i = 0; i < n; i++) {
-        g_ptr_array_add(logs, is_local(a->local, ids[i]) ? NULL : all_logs_request());
+        g_ptr_array_add(logs, has_local_log_dirs(a->local, ids[i]) ? NULL : all_logs_request());
         g_ptr_array_add(caches, has_caches ? all_topics_request() : NULL);
         if (logs->pdata[i])
             request_send_to(logs->pdata[i], a->client, a->tree, ids[i]);
@@ -132,7 +128,7 @@ void ask_survey(struct client *client, struct mirror *tree, const GPtrArray *loc
     const struct asking a = {client, tree, local, survey, failures};
     survey->has_asked = true;
     for (guint i = 0; i < ids->len; i += BROKERS_AT_ONCE)
-        ask_some(&a, &g_array_index(ids, int32_t, i), MIN(ids->len - i, BROKERS_AT_ONCE));
+        survey_brokers(&a, &g_array_index(ids, int32_t, i), MIN(ids->len - i, BROKERS_AT_ONCE));
     g_autoptr(GPtrArray) kinds = text_sorted_keys(failures);
     for (guint i = 0; i < kinds->len; i++) {
         const char *kind = kinds->pdata[i], *brokers = g_hash_table_lookup(failures, kind);
@@ -154,9 +150,10 @@ static void note_result(struct named_topic *t, int code)
         t->doubt = kafka_error_name(code);
 }
 
-/* A broker that has reported logs must respond, because it may be the first to know of a new topic. In ZooKeeper mode,
- * a broker that has just started lists no brokers, and calls every topic unknown. */
-static void read_named(struct survey *survey, const struct surveyed_broker *broker, Request *r)
+/* Records what one broker says about each requested topic. If a broker that has reported logs says nothing, the topic
+ * is in doubt, because that broker may be the first to know of a new topic. A response without brokers is ignored: in
+ * ZooKeeper mode, a broker that has just started lists none, and calls every topic unknown. */
+static void read_named_topics(struct survey *survey, const struct surveyed_broker *broker, Request *r)
 {
     const struct MetadataRequest *request = r->body;
     const struct MetadataResponse *response = request_wait(r);
@@ -188,13 +185,13 @@ static void ask_each_broker(const struct asking *a, const GPtrArray *topics)
             g_ptr_array_add(requests, r);
         }
         for (guint i = 0; i < requests->len; i++)
-            read_named(a->survey, brokers->pdata[first + i], requests->pdata[i]);
+            read_named_topics(a->survey, brokers->pdata[first + i], requests->pdata[i]);
     }
 }
 
-/* Returns why no topic may be named, or NULL. The probe reveals a server that would create the deleted topics again
- * (client/auto_creation.h). */
-static const char *why_not_named(const struct asking *a)
+/* Returns why requests must not name topics, or NULL if they may. The probe reveals a server that would create the
+ * deleted topics again (client/auto_creation.h). */
+static const char *why_names_are_unsafe(const struct asking *a)
 {
     const char *why = "no response";
     for (guint b = 0; b < a->survey->brokers->len; b++) {
@@ -211,11 +208,11 @@ static const char *why_not_named(const struct asking *a)
 void ask_by_name(struct client *client, struct mirror *tree, const GPtrArray *topics, struct survey *survey)
 {
     const struct asking a = {.client = client, .tree = tree, .survey = survey};
-    const char *why = topics->len > 0 ? why_not_named(&a) : NULL;
+    const char *why = topics->len > 0 ? why_names_are_unsafe(&a) : NULL;
     g_autoptr(GPtrArray) names = g_ptr_array_new();
     for (guint i = 0; i < topics->len; i++) {
         struct named_topic *t = survey_name_topic(survey, topics->pdata[i]);
-        /* A service that hides an internal topic may call it unknown, and Kafka before 2.8 would create it. */
+        /* Internal topics are skipped: a service may call them unknown, and Kafka before 2.8 would create them. */
         t->doubt = lookup_is_internal(topics->pdata[i]) ? "a service can hide internal topics" : why;
         if (!t->doubt)
             g_ptr_array_add(names, topics->pdata[i]);

@@ -18,26 +18,26 @@ struct cat {
     int status;
 };
 
-/* The subject of a line may stand for all entries of a directory. */
-static bool concerns(const char *subject, const char *path)
+/* Returns whether the error's subject is at, above or directly below `path`. A final `*` stands for its directory. */
+static bool concerns_path(const char *subject, const char *path)
 {
     g_autofree char *top = g_str_has_suffix(subject, "/*") ? path_parent(subject) : g_strdup(subject);
     return path_is_under(path, top) || path_child_of(top, path);
 }
 
-/* That this user or cluster cannot show some other part of the tree is no news to whoever has not asked for it. */
-static bool echo(struct app *a, int err, const char *subject, const char *line)
+/* Prints each line of `.state/errors`, but EACCES and EOPNOTSUPP only if they concern a requested path. */
+static bool print_relevant_error(struct app *a, int err, const char *subject, const char *line)
 {
     const struct cat *c = a->ctx;
     bool is_wanted = err != EACCES && err != EOPNOTSUPP;
     for (guint i = 0; !is_wanted && i < c->paths->len; i++)
-        is_wanted = concerns(subject, c->paths->pdata[i]);
+        is_wanted = concerns_path(subject, c->paths->pdata[i]);
     if (is_wanted)
         daemon_fail(line);
     return false;
 }
 
-static void fail(struct cat *c, const char *what, int err)
+static void report_failure(struct cat *c, const char *what, int err)
 {
     g_autoptr(GString) line = g_string_new(NULL);
     text_append_printable(line, what, strlen(what));
@@ -46,16 +46,16 @@ static void fail(struct cat *c, const char *what, int err)
     c->status = 1;
 }
 
-/* False: nothing more can be printed. */
-static bool print(struct cat *c, const GString *text)
+/* Returns false if the write has failed, so that nothing more can be printed. */
+static bool write_stdout(struct cat *c, const GString *text)
 {
     if (fwrite(text->str, 1, text->len, stdout) == text->len && fflush(stdout) == 0)
         return true;
-    if (errno == EPIPE) { /* The reader has had enough, which ends cat without a word too. */
+    if (errno == EPIPE) { /* Like cat(1), this dies of SIGPIPE without a message if the reader has gone. */
         signal(SIGPIPE, SIG_DFL);
         raise(SIGPIPE);
     }
-    fail(c, "write error", errno);
+    report_failure(c, "write error", errno);
     return false;
 }
 
@@ -68,8 +68,8 @@ static void print_each(
         g_autoptr(GString) text = g_string_new(NULL);
         int err = *typed ? read_path(reader, c->paths->pdata[i], text) : ENOENT;
         if (err != 0)
-            fail(c, *typed ? typed : "''", err);
-        if (err == EHOSTDOWN || (err == 0 && !print(c, text)))
+            report_failure(c, *typed ? typed : "''", err);
+        if (err == EHOSTDOWN || (err == 0 && !write_stdout(c, text)))
             break;
     }
 }
@@ -87,7 +87,7 @@ static void print_all(struct app *a)
     app_stop(a);
 }
 
-/* The reason of a failure is in the mount's own journal, so the user is sent there. */
+/* Reads a file of a running mount. Only that mount knows why a read failed, so the message names its errors file. */
 static int read_from_mount(void *mounted, const char *path, GString *out)
 {
     const struct mounted *m = mounted;
@@ -102,7 +102,8 @@ static int read_from_mount(void *mounted, const char *path, GString *out)
     return err;
 }
 
-/* The store can be read beside a read-only mount or a dead one, and then this command's own options apply. */
+/* Returns whether to read through the mount that was found. Unless the user has named it, a read-only or dead mount is
+ * not used: the store can be read beside it, and then this command's own options apply. */
 static bool needs_mount(const struct mounted *m)
 {
     return m->mount && (m->is_named || (!m->mount->is_read_only && m->err != -ENOTCONN));
@@ -123,7 +124,7 @@ int cat_paths(const struct options *o)
             scope_add_path(&scope, path);
     }
     struct cat cat = {.paths = paths};
-    struct app a = {.options = o, .echo = echo, .ready = print_all, .ctx = &cat};
+    struct app a = {.options = o, .echo = print_relevant_error, .ready = print_all, .ctx = &cat};
     signal(SIGPIPE, SIG_IGN); /* A broker may close its connection at any time. */
     g_auto(Mounted) mounted = {0};
     int rc = find_source_or_mount(o, MOUNTED_PATIENCE_MS, &a.source, &mounted, &why);

@@ -11,15 +11,17 @@ struct copy {
     struct contents *contents;
 };
 
-/* An offset in a deleted topic is kept, since the original shows it too. */
+/* Returns whether the brokers have this partition and the tree does not, so that its offset is left out. An offset in a
+ * deleted topic is kept, since the original shows it too. */
 static bool is_newer_than_tree(struct copy *c, const struct group_partition *p)
 {
     return topic_partition_info(inventory_topic(c->inventory, p->topic), p->partition) &&
            !topic_cache_partition(c->topics, c->query->tree, p->topic, p->partition, NULL);
 }
 
-/* Its lag must have been read after the ends, or it would not cover the messages that have arrived in between. */
-static void move_to_processed_ends(struct copy *c, struct group *g)
+/* Advances a share group's offset to the end of each partition in which it has no lag. The lag is read again here,
+ * after the end offsets, or it would not cover the messages that have arrived in between. */
+static void advance_share_offsets(struct copy *c, struct group *g)
 {
     struct group again = {.id = g->id, .name = g->name, .type = g->type, .coordinator = g->coordinator};
     const group_list one = {.items = &again, .n = 1};
@@ -47,9 +49,9 @@ static void copy_group(struct copy *c, struct group *g)
         contents_name(c->contents, "groups that had members, and have none in the clone", g->name);
     if (g->type == GROUP_SHARE || g->type == GROUP_STREAMS)
         contents_name(c->contents, "share and streams groups, which are consumer groups in the clone", g->name);
-    group_merge_assignments(c->query->memory, g); /* leaves each partition once */
+    group_merge_assignments(c->query->memory, g); /* This sorts the offsets, and removes duplicates. */
     if (g->type == GROUP_SHARE)
-        move_to_processed_ends(c, g);
+        advance_share_offsets(c, g);
     WIRE_FOREACH (p, g->offsets) {
         if (p->committed < 0)
             continue;

@@ -1,5 +1,5 @@
 #pragma once
-/* The groups of --with-offsets. */
+/* Copies groups and their committed offsets into a clone, for --with-offsets. */
 #include "controller/clone/contents.h"
 #include "controller/readers/inventory.h"
 

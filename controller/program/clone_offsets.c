@@ -1,6 +1,6 @@
 /*
- * The tree decides which partitions and replicas the clone has. The brokers are asked later, so what they have beyond
- * the tree is left out, and what they lack of it is a failure.
+ * The tree decides which partitions and replicas the clone has. The brokers are asked after the tree was read. What
+ * only the brokers have is left out of the clone, and a partition that only the tree has is an error.
  */
 #include "controller/program/clone_offsets.h"
 
@@ -35,24 +35,24 @@ static bool has_all_leaders(const struct topic_info *t)
     return true;
 }
 
-/* Nobody can tell the offsets of a topic whose deletion has begun, and that must not prevent a rehearsal. */
-static bool is_going(const struct copy *c, const char *topic, const struct topic_info *t)
+/* No broker can report the offsets of a topic whose deletion has begun. Such a topic must not make the clone fail. */
+static bool is_being_deleted(const struct copy *c, const char *topic, const struct topic_info *t)
 {
     return !has_all_leaders(t) && lookup_topic_is_marked(c->query->tree, topic);
 }
 
-static void drop_going_topics(struct copy *c)
+static void drop_deleting_topics(struct copy *c)
 {
     struct inventory *v = &c->inventory;
     int32_t kept = 0;
     WIRE_FOREACH (t, v->topics)
-        if (!is_going(c, t->name, t))
+        if (!is_being_deleted(c, t->name, t))
             v->topics.items[kept++] = *t;
     v->topics.n = kept;
 }
 
-/* A topic that is newer than the tree may have no leaders yet, and is not needed. The result shares its partitions with
- * the whole inventory. */
+/* Returns the inventory without the topics that the tree lacks, which are not needed and may have no leaders yet. The
+ * result shares its partitions with the whole inventory. */
 static struct inventory topics_of_tree(struct copy *c)
 {
     struct inventory v = c->inventory;
@@ -97,7 +97,7 @@ static bool is_being_copied(const struct replica_info *r)
     return r->adding && !r->in_sync;
 }
 
-/* A broker that is down is the cause of many other failures, so it is named first. */
+/* Fails the query if a broker's logs are unknown. A dead broker is named first, since it causes many other failures. */
 static void check_brokers(struct copy *c)
 {
     struct query *q = c->query;
@@ -127,22 +127,23 @@ static void read_partitions(struct copy *c)
         return;
     read_moves_from_tree(q, v);
     live_logs(q, v);
-    drop_going_topics(c);
+    drop_deleting_topics(c);
     check_brokers(c);
     live_check_complete(q, v);
     if (q->failure.err == 0)
         read_offsets(c);
 }
 
-/* Empty: Kafka tells ids since version 2.8. */
-static void id_of(const struct MetadataResponseTopic *t, char ret[23])
+/* The text is empty if the response has no id, as before Kafka 2.8. */
+static void format_topic_id(const struct MetadataResponseTopic *t, char ret[23])
 {
     *ret = '\0';
     if (memcmp(&t->TopicId, &(struct wire_uuid){0}, sizeof t->TopicId) != 0)
         uuid_to_text(t->TopicId.bytes, ret);
 }
 
-/* After all other questions. If a topic still has the id that the tree gives it, all answers were about that topic. */
+/* Fails the query if a topic's id is no longer the one in the tree. This runs after all other requests about topics, so
+ * an equal id proves that all responses were about the same topic. */
 static void check_same_topics(struct copy *c)
 {
     struct query *q = c->query;
@@ -151,7 +152,7 @@ static void check_same_topics(struct copy *c)
         return;
     WIRE_FOREACH (told, q->metadata->Topics) {
         char id[23];
-        id_of(told, id);
+        format_topic_id(told, id);
         if (!*id || !inventory_topic(&c->inventory, told->Name))
             continue;
         g_autoptr(TopicAssignment) a = topic_assignment_read(q->tree, told->Name, NULL);
@@ -162,7 +163,7 @@ static void check_same_topics(struct copy *c)
 
 /* ---- copying ---- */
 
-/* A move may have ended since the tree was read. A replica that it has removed gets the size of the leader. */
+/* Returns the known replica sizes. A replica that a move has removed since the tree was read gets the leader's size. */
 static GArray *sizes_of(struct copy *c, const struct topic_info *t, const struct partition_info *p,
         const struct partition_assignment *assigned)
 {
@@ -180,7 +181,7 @@ static GArray *sizes_of(struct copy *c, const struct topic_info *t, const struct
     return sizes;
 }
 
-/* Also sums up, in the `bytes` of each disk, the logs that the clone has too. */
+/* Records each replica's log dir, and adds its size to that disk's `bytes`, which then counts only the clone's logs. */
 static void place_replicas(struct copy *c, const struct topic_info *t, const struct partition_info *p,
         const struct partition_assignment *assigned)
 {
@@ -212,7 +213,7 @@ static void copy_partition(struct copy *c, const struct topic_info *t, const str
     place_replicas(c, t, p, assigned);
 }
 
-/* No broker is told of a partition that has never had a leader. */
+/* Fails for a partition that the brokers do not list. Either it has never had a leader, or its topic has changed. */
 static void fail_for_missing(struct query *q, const char *topic, int32_t partition)
 {
     struct leader_and_isr state;
@@ -228,7 +229,7 @@ static void copy_topic(struct copy *c, const char *topic)
 {
     struct query *q = c->query;
     const struct topic_info *t = inventory_topic(&c->inventory, topic);
-    if (is_going(c, topic, t)) {
+    if (is_being_deleted(c, topic, t)) {
         contents_leave_out(c->contents, "the offsets and sizes of topics that are being deleted", topic);
         return;
     }
@@ -244,7 +245,7 @@ static void copy_topic(struct copy *c, const char *topic)
     }
 }
 
-/* All that the clone's logs do not account for stays on the disk for good. */
+/* Copies each log dir's capacity. Used space that the clone's logs do not account for becomes a fixed amount. */
 static void copy_disks(struct copy *c, const struct broker_info *b)
 {
     const char *broker = query_format(c->query, "broker %d", b->id);
@@ -297,7 +298,7 @@ static void copy_all(struct query *q, struct contents *ret)
         clone_copy_groups(q, &groups, &c.inventory, ret);
 }
 
-static int ask(struct readers *readers, struct contents **ret, char **ret_why)
+static int read_contents(struct readers *readers, struct contents **ret, char **ret_why)
 {
     AUTO_QUERY q;
     struct contents *contents = contents_new();
@@ -319,7 +320,8 @@ static bool has_staged_values(struct mirror *tree)
     return topics->len > 0 || mirror_exists(tree, STAGED_DISKS);
 }
 
-/* Every clone keeps staged values and hosted groups. Any other topic would look empty although it may not be. */
+/* Fails unless the tree itself has the offsets, as staged values and hosted groups, which every clone keeps. Without
+ * them, a topic would look empty although it may have messages. */
 static int check_tree_has_all(const struct source *s, struct mirror *tree, char **ret_why)
 {
     if (!s->cluster_dir && !has_staged_values(tree))
@@ -349,7 +351,7 @@ int clone_read_offsets(const struct source *s, struct mirror *tree, struct conte
             .client = client,
             .errors = errors,
     });
-    rc = ask(readers, ret, ret_why);
+    rc = read_contents(readers, ret, ret_why);
     readers_free(readers);
     client_free(client);
     journal_free(errors);

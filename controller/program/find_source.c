@@ -14,7 +14,7 @@ static char *find_mount(const char *directory, int *ret_copy)
     return g_strdup(m.mount->mountpoint);
 }
 
-/* Replaces the name of a mount point by that of its cluster directory, which lasts as long as the process. */
+/* If `*source` is a mount point, this replaces it with the path of the cluster directory, which is never freed. */
 static int follow_mountpoint(const char **source, char **ret_why)
 {
     g_auto(Mounted) m = mounted_by_mountpoint(*source, MOUNTED_PATIENCE_MS);

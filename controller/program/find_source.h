@@ -3,7 +3,7 @@
 #include "controller/program/options.h"
 #include "controller/source/source.h"
 
-/* source_find() for a command line, which must outlive the source. For --dump, --check and --clone, a mount point
+/* Calls source_find() with these options, which must outlive the source. For --dump, --check and --clone, a mount point
  * stands for its cluster directory. */
 int find_source(const struct options *o, struct source *ret, char **ret_why);
 /* For --status and --cat. If SOURCE is a mount point, this sets only `*ret_mounted`. Otherwise it calls find_source(),

@@ -9,7 +9,7 @@
 
 #define MAX_EXPIRY_S (100 * 365 * 86400LL)
 #define MAX_REFRESH_S 86400
-#define MAX_ID (UINT32_MAX - 1LL) /* the last number means nobody */
+#define MAX_ID (UINT32_MAX - 1LL) /* UINT32_MAX is (uid_t)-1, which is no valid id. */
 
 bool parse_option_number(const char *text, int64_t min, int64_t max, int64_t *ret)
 {

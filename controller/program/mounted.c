@@ -9,7 +9,7 @@
 #include "fs/base/explain.h"
 #include "fs/store/local/local.h"
 
-/* A mount that has the name of an idle directory is asked only to tell whether it is dead. */
+/* If no process has the store open for writing, its mount is asked only to learn whether the daemon is dead. */
 enum { IDLE_PATIENCE_MS = 1000 };
 
 void mounted_clear(struct mounted *m)
@@ -19,9 +19,7 @@ void mounted_clear(struct mounted *m)
     *m = (struct mounted){0};
 }
 
-/* ---- the lock ---- */
-
-static struct flock byte_of(const char *minor, short type)
+static struct flock lock_for_mount(const char *minor, short type)
 {
     return (struct flock){
             .l_type = type, .l_whence = SEEK_SET, .l_start = g_ascii_strtoll(minor, NULL, 10), .l_len = 1};
@@ -33,7 +31,7 @@ void mounted_announce(const char *directory, const char *mountpoint)
     int fd = minor ? open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1;
     if (fd < 0)
         return;
-    struct flock lock = byte_of(minor, F_RDLCK);
+    struct flock lock = lock_for_mount(minor, F_RDLCK);
     if (fcntl(fd, F_OFD_SETLK, &lock) < 0)
         close(fd);
 }
@@ -43,13 +41,11 @@ static bool is_announced(const char *directory, const struct mount_line *mount)
     int fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (fd < 0)
         return false;
-    struct flock lock = byte_of(mount->minor, F_WRLCK);
+    struct flock lock = lock_for_mount(mount->minor, F_WRLCK);
     bool is_locked = fcntl(fd, F_OFD_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
     close(fd);
     return is_locked;
 }
-
-/* ---- finding a mount ---- */
 
 static bool has_identity(const char *directory, const char *identity)
 {
@@ -60,7 +56,7 @@ static bool has_identity(const char *directory, const char *identity)
 
 /* Asks the daemon for its directory, and takes the mount over. `seen_at` is where this process looks for that
  * directory, or NULL for the daemon's own path. */
-static struct mounted ask(struct mount_line *mount, const char *seen_at, int64_t patience_ms)
+static struct mounted ask_for_directory(struct mount_line *mount, const char *seen_at, int64_t patience_ms)
 {
     g_autoptr(GString) identity = g_string_new(NULL);
     struct mounted m = {.mount = mount, .err = mounted_file_read(mount, DIRECTORY_FILE, patience_ms, identity)};
@@ -73,7 +69,8 @@ static struct mounted ask(struct mount_line *mount, const char *seen_at, int64_t
     return m;
 }
 
-/* Any user can give a mount any name. A daemon runs as the owner of its store. */
+/* Returns whether the mount's user may be the store's daemon, which runs as root or as the store's owner. The name of a
+ * mount proves nothing, because any user can give a mount any name. */
 static bool may_serve(const struct mount_line *mount, const char *metadata)
 {
     struct stat st;
@@ -91,9 +88,10 @@ struct mounted mounted_by_directory(const char *directory, int64_t patience_ms)
         if ((!has_lock && !has_name) || !may_serve(mount, metadata))
             continue;
         bool is_idle = !has_lock && !mount->is_read_only && store_is_idle(metadata);
-        g_auto(Mounted) m =
-                ask(g_steal_pointer(&mounts->pdata[i]), directory, is_idle ? IDLE_PATIENCE_MS : patience_ms);
-        /* A daemon that names no directory is believed while the store is in use. An older one takes no lock. */
+        g_auto(Mounted) m = ask_for_directory(
+                g_steal_pointer(&mounts->pdata[i]), directory, is_idle ? IDLE_PATIENCE_MS : patience_ms);
+        /* If the daemon has not named its directory, its mount counts as long as the store is in use. An older daemon
+         * (-ENOENT) takes no lock, so it must match by name. */
         bool is_likely = m.err != 0 && !is_idle && (has_name || m.err != -ENOENT);
         bool is_better = !best.mount || best.err == -ENOTCONN;
         if (m.directory || (is_better && (is_likely || m.err == -ENOTCONN))) {
@@ -107,18 +105,16 @@ struct mounted mounted_by_directory(const char *directory, int64_t patience_ms)
 
 struct mounted mounted_by_mountpoint(const char *path, int64_t patience_ms)
 {
-    /* A slash at the end would make realpath() ask the daemon. */
+    /* Trailing slashes are removed, because they would make realpath() send a request to the daemon. */
     g_autofree char *name = g_strdup(path);
     for (size_t len = strlen(name); len > 1 && name[len - 1] == '/'; len--)
         name[len - 1] = '\0';
     g_autofree char *mountpoint = mountpoint_resolve(name);
     struct mount_line *mount = mountpoint ? mounts_find(mountpoint) : NULL;
-    struct mounted m = mount ? ask(mount, NULL, patience_ms) : (struct mounted){0};
+    struct mounted m = mount ? ask_for_directory(mount, NULL, patience_ms) : (struct mounted){0};
     m.is_named = mount != NULL;
     return m;
 }
-
-/* ---- using it ---- */
 
 int mounted_explain(const struct mounted *m, const char *path, int err, char **ret_why)
 {

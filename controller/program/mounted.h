@@ -10,7 +10,7 @@
 #include "controller/program/mounted_file.h"
 #include "controller/program/options.h"
 
-/* How long a daemon may be silent, except for --status, which has its own time limit. */
+/* How long a command waits for a daemon that does not respond. --status has its own time limit. */
 enum { MOUNTED_PATIENCE_MS = 5000 };
 
 struct mounted {
@@ -18,23 +18,23 @@ struct mounted {
     /* 0 if the daemon has named its directory. Otherwise it is -ENOENT for an older daemon or another kind of source,
      * -ENOTCONN for a dead one, or another error of mounted_file_read(). */
     int err;
-    char *directory; /* where that is now; NULL if it is unknown, or if this process cannot reach it */
-    bool is_named;   /* SOURCE is the mount point */
+    char *directory; /* the cluster directory's current path; NULL if it is unknown or unreachable */
+    bool is_named;   /* The user gave the mount point as SOURCE. */
 };
 
 void mounted_clear(struct mounted *m);
 typedef struct mounted Mounted;
 G_DEFINE_AUTO_CLEANUP_CLEAR_FUNC(Mounted, mounted_clear)
 
-/* For the daemon: takes the lock, and keeps it until the process ends. If that fails, the mount is found by name. */
+/* The daemon calls this to take the lock until it exits. If that fails, commands find the mount by name. */
 void mounted_announce(const char *directory, const char *mountpoint);
 
-/* `directory` is absolute and has no links. */
+/* Returns the mount of this cluster directory, whose path must be absolute and have no links. */
 struct mounted mounted_by_directory(const char *directory, int64_t patience_ms);
-/* `path` is as the user has typed it. The mount may have any kind of source. */
+/* Returns the mount at `path`, which is as the user has typed it. The mount may have any kind of source. */
 struct mounted mounted_by_mountpoint(const char *path, int64_t patience_ms);
 
 /* Returns 0 if --status or --cat can be answered with the mount's files, or else -errno with the reason. */
 int mounted_check_use(const struct mounted *m, const struct options *o, char **ret_why);
-/* Returns `err` of a read of the mount's file `path`, with its reason. */
+/* Sets the reason why reading the mount's file `path` has failed with `err`, and returns `err`. */
 int mounted_explain(const struct mounted *m, const char *path, int err, char **ret_why);

@@ -1,5 +1,5 @@
 /* A process cannot even exit while a stopped daemon holds one of its requests, so children make the requests. One reads
- * the file. While that takes long, others ask for a sign of life. Each child sends one byte when it is done. */
+ * the file. While that takes long, others probe the daemon with statfs(). Each child sends one byte when it is done. */
 #include "controller/program/mounted_file.h"
 
 #include <dirent.h>
@@ -17,7 +17,7 @@
 #include "fs/base/clock.h"
 #include "fs/base/time_limit.h"
 
-/* The reader sends its errno or 0, so a sign of life is a byte that is no errno. */
+/* The reader sends its errno or 0. A probe sends SIGN_OF_LIFE, which is no errno. */
 enum { SIGN_OF_LIFE = 255, PROBE_AFTER_MS = 500, CHUNK = 128 << 10 };
 
 /* ---- the children ---- */
@@ -45,7 +45,7 @@ static int copy_names(const char *path, int out)
     return n < 0 ? errno : 0;
 }
 
-/* Returns 0 or an errno. The file is closed before the parent hears of it, because it keeps the mount busy. */
+/* Returns 0 or an errno. The file is closed before the child reports, because an open file keeps the mount busy. */
 static int copy_path(const char *path, int out)
 {
     int in = open(path, O_RDONLY | O_NOFOLLOW);
@@ -70,7 +70,7 @@ static pid_t start_child(const char *path, int out, int done)
     if (child != 0)
         return child;
     prctl(PR_SET_PDEATHSIG, SIGKILL);
-    /* A monitor waits until every process has closed these. */
+    /* A monitor reads these until every process has closed them, and this child may hang. */
     close(STDOUT_FILENO);
     close(STDERR_FILENO);
     if (out < 0)
@@ -82,14 +82,14 @@ static pid_t start_child(const char *path, int out, int done)
 
 /* ---- the parent ---- */
 
-/* A child that the daemon holds may not end even now, so nobody waits for it. */
-static void abandon(pid_t child)
+/* Even SIGKILL may not end a child while the daemon holds its request. */
+static void kill_without_waiting(pid_t child)
 {
     if (child > 0)
         kill(child, SIGKILL);
 }
 
-/* Returns the reader's result, or why it has none, as 0 or an errno. */
+/* Waits for the reader, and probes the daemon meanwhile. Returns the reader's 0 or errno, or why it has sent none. */
 static int await_reader(pid_t reader, const char *mountpoint, const int done[2], int64_t patience_ms)
 {
     int64_t heard_ms = monotonic_ms();
@@ -109,7 +109,7 @@ static int await_reader(pid_t reader, const char *mountpoint, const int done[2],
             probe = 0;
             heard_ms = monotonic_ms();
             has_responded = true;
-        } else if (reader == 0) { /* It was killed before it could send its result. */
+        } else if (reader == 0) { /* The reader was killed before it could send its result. */
             err = EINTR;
         } else if (time_limit_has_passed()) {
             err = has_responded ? ETIME : EHOSTDOWN;
@@ -119,9 +119,9 @@ static int await_reader(pid_t reader, const char *mountpoint, const int done[2],
             probe = start_child(mountpoint, -1, done[1]);
         }
     }
-    abandon(probe);
+    kill_without_waiting(probe);
     if (reader > 0 && (err == EHOSTDOWN || err == ETIME))
-        abandon(reader);
+        kill_without_waiting(reader);
     else if (reader > 0)
         waitpid(reader, NULL, 0);
     return err;

@@ -4,5 +4,5 @@
 
 /* For a source that has neither hosted nor remote brokers: `.state/brokers` is empty. */
 extern const struct brokers_port no_brokers;
-/* For a controller thread without an engine. It has no candidate, so it sends nothing. */
+/* For a controller thread without hosted brokers. No broker can become the controller, so the thread sends nothing. */
 extern const struct broker_link no_brokers_link;

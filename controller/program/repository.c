@@ -27,10 +27,10 @@ struct command_state {
     struct repository repository;
     struct complaints complaints;
     GPtrArray *expected;       /* NULL without --expect */
-    struct terminal *terminal; /* NULL if nobody is to be asked, or can be */
+    struct terminal *terminal; /* NULL unless --apply needs approval, and has a terminal to ask at */
     atomic_bool is_interrupted;
-    atomic_bool ends_by_itself; /* A signal no longer ends the process at once. */
-    char *undo_draft;           /* This is the undo script so far, which stays if the process is killed. */
+    atomic_bool ends_by_itself; /* While this is set, a signal does not end the process at once. */
+    char *undo_draft;           /* the path of the undo script so far, which stays if the process is killed */
     int64_t next_draft_ms;
     int output_error;
 };
@@ -44,22 +44,22 @@ static void say_all(const GPtrArray *lines)
 }
 
 /* Prints the complaints so far, and returns whether there was no error. */
-static bool report(struct command_state *s)
+static bool report_complaints(struct command_state *s)
 {
     g_autoptr(GPtrArray) lines = complaints_take(&s->complaints);
     say_all(lines);
     return s->complaints.errors == 0;
 }
 
-/* The poller logs each part of the tree that it cannot read. current.c reports only those that are needed. */
-static bool echo(struct app *a, int err, const char *path, const char *line)
+/* Prints all errors but the poller's about parts that it cannot read. current.c reports those that are needed. */
+static bool print_error(struct app *a, int err, const char *path, const char *line)
 {
     if (!strstr(line, ": cannot read "))
         daemon_fail(line);
     return false;
 }
 
-static char *lines_of(const GPtrArray *differences)
+static char *format_differences(const GPtrArray *differences)
 {
     GString *text = g_string_new(NULL);
     for (guint i = 0; i < differences->len; i++) {
@@ -69,9 +69,9 @@ static char *lines_of(const GPtrArray *differences)
     return g_string_free(text, FALSE);
 }
 
-static void print(struct command_state *s, const GPtrArray *differences)
+static void print_differences(struct command_state *s, const GPtrArray *differences)
 {
-    g_autofree char *text = lines_of(differences);
+    g_autofree char *text = format_differences(differences);
     if (fputs(text, stdout) < 0 || fflush(stdout) != 0)
         s->output_error = errno;
 }
@@ -103,7 +103,8 @@ static void replace_draft(struct command_state *s, char *path)
     s->undo_draft = path;
 }
 
-/* The script grows with each request, so saving it is limited to a tenth of the time. */
+/* Saves a draft of the undo script, and prints the completed changes. The script grows with each request, so saving it
+ * is limited to a tenth of the time. */
 static void after_request(void *state, const GPtrArray *completed)
 {
     struct command_state *s = state;
@@ -114,7 +115,7 @@ static void after_request(void *state, const GPtrArray *completed)
             replace_draft(s, path);
         s->next_draft_ms = began_ms + 10 * (monotonic_ms() - began_ms);
     }
-    print(s, completed);
+    print_differences(s, completed);
 }
 
 static bool are_expected(const struct command_state *s, const GPtrArray *differences)
@@ -127,10 +128,11 @@ static bool are_expected(const struct command_state *s, const GPtrArray *differe
     return mismatches->len == 0;
 }
 
-/* A person can take long to answer. So a yes only makes these lines the expected ones, for a second comparison. */
-static void ask(struct command_state *s, const GPtrArray *differences)
+/* Asks at the terminal whether to apply the differences. The cluster can change before the user answers, so a yes only
+ * sets `expected`, and the caller compares again. */
+static void ask_for_approval(struct command_state *s, const GPtrArray *differences)
 {
-    g_autofree char *text = lines_of(differences);
+    g_autofree char *text = format_differences(differences);
     const struct terminal_question question = {
             .text = text, .group = getpgrp(), .is_withdrawn = is_withdrawn, .arg = s};
     s->ends_by_itself = true;
@@ -153,7 +155,7 @@ static int apply(struct command_state *s, struct changes *changes, GHashTable *c
     g_autoptr(GHashTable) by_id = differences_by_id(changes->differences);
     guint manual = changes->differences->len - g_hash_table_size(by_id);
     if (!s->expected && g_hash_table_size(by_id) > 0) {
-        ask(s, changes->differences);
+        ask_for_approval(s, changes->differences);
         if (s->expected)
             g_usleep((gulong)changes_announce_wait(changes) * 1000);
         return REPOSITORY_DIFFERS;
@@ -169,7 +171,7 @@ static int apply(struct command_state *s, struct changes *changes, GHashTable *c
     const struct apply_hooks hooks = {getuid(), &s->is_interrupted, after_request, s};
     bool has_waited = monotonic_ms() - read_ms > FRESH_MS;
     enum apply_result result = changes_apply(changes, has_waited, &hooks, &s->complaints);
-    report(s);
+    report_complaints(s);
     g_autofree char *undo_command = run_undo_command(s->app.options, &s->app.source);
     replace_draft(s, NULL);
     run_undo_save(&s->app, undo_command, NULL);
@@ -178,7 +180,7 @@ static int apply(struct command_state *s, struct changes *changes, GHashTable *c
     return result == APPLY_DONE ? REPOSITORY_EQUAL : REPOSITORY_DIFFERS;
 }
 
-/* ---- all three ---- */
+/* ---- --save, --diff and --apply ---- */
 
 static int compare(struct command_state *s, const struct comparison_scope *scope, bool is_second)
 {
@@ -186,7 +188,7 @@ static int compare(struct command_state *s, const struct comparison_scope *scope
     struct complaints *c = &s->complaints;
     g_autoptr(GHashTable) current = is_second ? current_reread(scope, c) : current_read(scope, c);
     int64_t read_ms = monotonic_ms();
-    if (!report(s))
+    if (!report_complaints(s))
         return REPOSITORY_FAILED;
     g_autoptr(Bytes) node = lookup_data(a->mirror, "/cluster/id");
     g_autofree char *id = NULL;
@@ -197,11 +199,11 @@ static int compare(struct command_state *s, const struct comparison_scope *scope
         current_warn_of_hidden(scope, c);
     changes.differences = differences_find(&changes.cluster, current, scope->wanted);
     changes_preview(&changes, c);
-    if (!report(s))
+    if (!report_complaints(s))
         return REPOSITORY_FAILED;
     if (changes.will_be_applied)
         return apply(s, &changes, current, read_ms);
-    print(s, changes.differences);
+    print_differences(s, changes.differences);
     return changes.differences->len > 0 ? REPOSITORY_DIFFERS : REPOSITORY_EQUAL;
 }
 
@@ -209,7 +211,7 @@ static int diff_or_apply(struct command_state *s, const struct admin *a)
 {
     g_autoptr(GHashTable) wanted = repository_parse(&s->repository, a->mirror, &s->complaints);
     const struct comparison_scope scope = {.admin = a, .repository = &s->repository, .wanted = wanted};
-    int status = report(s) ? compare(s, &scope, /* is_second= */ false) : REPOSITORY_FAILED;
+    int status = report_complaints(s) ? compare(s, &scope, /* is_second= */ false) : REPOSITORY_FAILED;
     bool has_said_yes = s->expected && !s->app.options->expect;
     return has_said_yes ? compare(s, &scope, /* is_second= */ true) : status;
 }
@@ -227,7 +229,7 @@ static void say_what_is_compared(const struct repository *r, struct complaints *
         run_say("%s has no " ACCESS_DIRECTORY "/, so quotas and ACLs are not compared", r->directory);
 }
 
-/* This does all that needs no cluster, and runs before there are threads. */
+/* Finds the source, reads the files, and opens the terminal. It runs before there is a connection or a thread. */
 static void prepare(struct command_state *s, const struct options *o)
 {
     struct complaints *c = &s->complaints;
@@ -263,19 +265,19 @@ static int connect_and_run(struct command_state *s, const struct options *o)
         return diff_or_apply(s, a);
     s->ends_by_itself = true;
     repository_save(a, &s->repository, &s->complaints);
-    return report(s) ? REPOSITORY_EQUAL : REPOSITORY_FAILED;
+    return report_complaints(s) ? REPOSITORY_EQUAL : REPOSITORY_FAILED;
 }
 
 int repository_command(const struct options *o)
 {
-    struct command_state s = {.app = {.options = o, .echo = echo}};
+    struct command_state s = {.app = {.options = o, .echo = print_error}};
     struct scope scope = {0};
     int status = REPOSITORY_FAILED;
     prepare(&s, o);
     signals_block();
     if (s.complaints.errors == 0 && signals_start(on_signal, &s) != 0)
         complain(&s.complaints, NULL, "cannot start a thread");
-    if (report(&s)) {
+    if (report_complaints(&s)) {
         scope.parts = current_parts(
                 &(struct comparison_scope){.repository = &s.repository, .saves = o->command == COMMAND_SAVE});
         s.app.source.scope = &scope;

@@ -38,8 +38,9 @@ struct session {
     enum daemon_status status;
 };
 
-/* What the cluster does not offer, or this user may not read, would otherwise be the first words of every session. */
-static bool echo(struct app *a, int err, const char *path, const char *line)
+/* Prints a line of `.state/errors`, and returns whether a terminal may show it too. During the start, it drops the
+ * lines about what the cluster does not offer or the user may not read, because every session would begin with them. */
+static bool route_error(struct app *a, int err, const char *path, const char *line)
 {
     const struct session *s = a->ctx;
     if (!s->is_ready && (err == EOPNOTSUPP || err == EACCES))
@@ -50,14 +51,14 @@ static bool echo(struct app *a, int err, const char *path, const char *line)
         daemon_fail(line);
         return true;
     }
-    /* Before and after the command, no program can have the screen, and the line must not be lost. */
+    /* Before and after the command, no program has the terminal, so the line is printed at once and cannot be lost. */
     bool command_runs = s->is_ready && !s->has_ended;
     if (!command_runs && !a->options->quiet)
         daemon_fail(line);
     return command_runs;
 }
 
-static void ready(struct app *a)
+static void on_ready(struct app *a)
 {
     struct session *s = a->ctx;
     s->is_ready = true;
@@ -69,7 +70,7 @@ static void ready(struct app *a)
     daemon_ready(/* keeps_stderr= */ true);
 }
 
-static void unmounted(struct app *a)
+static void on_unmounted(struct app *a)
 {
     struct session *s = a->ctx;
     s->has_ended = true;
@@ -93,19 +94,19 @@ static void unmounted(struct app *a)
         s->status = DAEMON_FAILED_UNSEEN;
 }
 
-static enum daemon_status serve(struct app *a, pid_t parent)
+static enum daemon_status run_daemon(struct app *a, pid_t parent)
 {
     g_autofree char *undo_command = run_undo_command(a->options, &a->source);
     struct session session = {.greets = run_child_is_interactive(a->options->operands), .undo_command = undo_command};
     g_autofree char *mountpoint = g_strdup(a->mountpoint);
     a->ctx = &session;
-    a->echo = echo;
+    a->echo = route_error;
     a->stderr_is_terminal = isatty(STDERR_FILENO);
-    a->ready = ready;
-    a->unmounted = unmounted;
+    a->ready = on_ready;
+    a->unmounted = on_unmounted;
     signal(SIGTTOU, SIG_IGN);
     prctl(PR_SET_PDEATHSIG, SIGTERM);
-    if (getppid() != parent) /* It has died before the line above. */
+    if (getppid() != parent) /* The parent died before prctl() took effect. */
         kill(getpid(), SIGTERM);
     int rc = app_run_daemon(a, /* unmounts_if_killed= */ true);
     run_place_remove(mountpoint);
@@ -147,7 +148,7 @@ static enum daemon_status end_daemon(pid_t daemon, int signal)
     return DAEMON_FAILED;
 }
 
-/* A shell stops its script or loop only if the command has died of Ctrl-C. */
+/* Kills this process with SIGINT, because a shell stops its script or loop only if the command has died of Ctrl-C. */
 static void die_of_interrupt(void)
 {
     sigset_t set;
@@ -182,7 +183,7 @@ static struct run_end supervise(const struct app *a, pid_t daemon, int ready_fd,
     if (a->source.cluster_dir)
         export_hosted_cluster(a);
     struct run_end end = run_child(a->options->operands, a->mountpoint, signals);
-    /* The kernel does not wait for the release of a file. This request goes behind it. */
+    /* The kernel sends RELEASE without waiting for it. This request queues behind those of the command's files. */
     statfs(a->mountpoint, &ignored);
     enum daemon_status served = end_daemon(daemon, SIGTERM);
     if (end.status == 0 && served != DAEMON_DONE)
@@ -229,13 +230,13 @@ int run_command(const struct options *o)
     if (rc == 0 && (daemon = daemon_fork(&ready_fd)) < 0)
         rc = daemon;
     if (daemon == 0)
-        return serve(&a, self);
+        return run_daemon(&a, self);
     terminal_hand_over(a.terminal);
     if (rc == 0)
         end = supervise(&a, daemon, ready_fd, &signals);
     else
         daemon_fail(why ? why : strerror(-rc));
-    if (is_in_namespace && !is_shell && end.status != 0 && end.signal == 0) /* It may be the cause. */
+    if (is_in_namespace && !is_shell && end.status != 0 && end.signal == 0) /* The namespace may be the cause. */
         daemon_fail(RUN_NAMESPACE_NOTE);
     if (a.mountpoint)
         run_place_remove(a.mountpoint);

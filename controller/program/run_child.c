@@ -58,7 +58,7 @@ static void say_failed(const char *what, int err)
     fprintf(stderr, "kafkafs: %s: %s\n", name->str, strerror(err));
 }
 
-/* Before the change of directory, because the name and the entries of PATH may be relative. */
+/* Returns the program's path. Call it before chdir(), because the name and the entries of PATH may be relative. */
 static char *find_program(const char *name, const char *start)
 {
     if (strchr(name, '/'))
@@ -77,7 +77,7 @@ static _Noreturn void execute(char *const *command, const char *mountpoint, cons
         command = default_command;
     const char *start = g_get_current_dir();
     const char *program = find_program(command[0], start);
-    /* Without its directory, a script would change files of the same names in another place. */
+    /* If chdir() fails, the command must not run, because it would change files of the same names elsewhere. */
     if (chdir(mountpoint) < 0 || setenv("KAFKAFS_MOUNT", mountpoint, 1) < 0 || setenv("PWD", mountpoint, 1) < 0 ||
             setenv("OLDPWD", start, 1) < 0) {
         say_failed(mountpoint, errno);
@@ -94,8 +94,8 @@ static _Noreturn void execute(char *const *command, const char *mountpoint, cons
 
 /* ---- in the parent ---- */
 
-/* False also if /proc does not tell, or belongs to another PID namespace. */
-static bool has_gone_on(pid_t child, pid_t parent)
+/* Returns whether the child is no longer stopped. Returns false if /proc is missing or is of another PID namespace. */
+static bool has_resumed(pid_t child, pid_t parent)
 {
     g_autofree char *path = g_strdup_printf("/proc/%d/status", child), *status = NULL;
     g_autofree char *parent_line = g_strdup_printf("\nPPid:\t%d\n", parent);
@@ -104,14 +104,15 @@ static bool has_gone_on(pid_t child, pid_t parent)
     return !strstr(status, "\nState:\tT") && !strstr(status, "\nState:\tt");
 }
 
-/* Only a parent is told that a process goes on, and a stopped parent hears nothing. So another process looks. */
+/* Runs in a watcher process, which continues the stopped parent as soon as the child runs again. Only the parent is
+ * notified of that, and it cannot react while it is stopped. */
 static _Noreturn void continue_parent_with(pid_t child, pid_t parent)
 {
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     prctl(PR_SET_NAME, "kafkafs-watch");
     setpgid(0, 0);
     while (getppid() == parent) {
-        if (has_gone_on(child, parent))
+        if (has_resumed(child, parent))
             kill(parent, SIGCONT);
         g_usleep(STOPPED_POLL_MS * 1000L);
     }
@@ -119,7 +120,7 @@ static _Noreturn void continue_parent_with(pid_t child, pid_t parent)
 }
 
 /* Stops this process, so that the caller's shell sees a stopped job, until either of the two is continued. */
-static void stop_with(pid_t child)
+static void stop_with_child(pid_t child)
 {
     pid_t self = getpid(), watcher = fork();
     if (watcher == 0)
@@ -132,14 +133,14 @@ static void stop_with(pid_t child)
     }
 }
 
-/* True: it has ended. */
+/* Returns true and sets `*ret` if the child has ended. If the child has stopped, this process stops too. */
 static bool reap(pid_t child, struct run_end *ret)
 {
     int status;
     if (waitpid(child, &status, WNOHANG | WUNTRACED) != child)
         return false;
     if (WIFSTOPPED(status)) {
-        stop_with(child);
+        stop_with_child(child);
         return false;
     }
     if (WIFEXITED(status))
@@ -167,7 +168,7 @@ static struct run_end await_child(pid_t child, int signals)
         if (signal == SIGCHLD && reap(child, &end))
             return end;
         bool is_from_keyboard = info.ssi_code == SI_KERNEL && signal != SIGHUP;
-        if (signal == SIGCHLD || is_from_keyboard) /* The child has got a key's signal too. */
+        if (signal == SIGCHLD || is_from_keyboard) /* The terminal has signaled the child too. */
             continue;
         kill(child, signal);
         if (deadline_ms == 0 && (signal == SIGTERM || signal == SIGHUP)) {
@@ -186,7 +187,7 @@ struct run_end run_child(char *const *command, const char *mountpoint, const str
         say_failed("cannot start the command", errno);
         return (struct run_end){.status = RUN_FAILED};
     }
-    /* These reach the whole job, and reap() stops this process if the child stops. */
+    /* These two go to the whole job. This process ignores them, because reap() stops it if the child stops. */
     signal(SIGTTIN, SIG_IGN);
     signal(SIGTTOU, SIG_IGN);
     return await_child(child, signals->fd);

@@ -10,12 +10,12 @@ struct run_signals {
 
 struct run_end {
     int status;
-    int signal; /* not 0: this has ended the command, or kafkafs */
+    int signal; /* the signal that has ended the command or kafkafs, or 0 */
 };
 
 /* Blocks the signals that would end or stop this process, unless the caller ignores them. 0 or -errno. */
 int run_signals_take(struct run_signals *ret);
-/* `command` is ended by NULL. If it is empty, it stands for the user's shell. */
+/* Returns whether the command is a shell on a terminal. `command` ends with NULL, and is empty for the user's shell. */
 bool run_child_is_interactive(char *const *command);
-/* Runs it in the mount, and returns when it has ended or this process is told to end. */
+/* Runs the command in the mount, and returns when the command has ended or this process is told to end. */
 struct run_end run_child(char *const *command, const char *mountpoint, const struct run_signals *signals);

@@ -52,7 +52,7 @@ void run_moves_greet(const struct app *a)
 
 /* ---- at the end ---- */
 
-G_GNUC_PRINTF(2, 3) static void tell(GString *report, const char *fmt, ...)
+G_GNUC_PRINTF(2, 3) static void say_and_record(GString *report, const char *fmt, ...)
 {
     va_list args;
     va_start(args, fmt);
@@ -62,7 +62,7 @@ G_GNUC_PRINTF(2, 3) static void tell(GString *report, const char *fmt, ...)
     g_string_append_printf(report, "%s\n", line);
 }
 
-static void tell_running(GString *report, const GArray *moves, const char *why_unsure)
+static void report_running(GString *report, const GArray *moves, const char *why_unsure)
 {
     g_autoptr(GString) names = g_string_new(NULL);
     for (guint i = 0; i < MIN(moves->len, MAX_NAMED); i++) {
@@ -72,12 +72,13 @@ static void tell_running(GString *report, const GArray *moves, const char *why_u
     if (moves->len > MAX_NAMED)
         g_string_append_printf(names, " and %u more", moves->len - MAX_NAMED);
     if (moves->len > 0 && why_unsure)
-        tell(report, "these moves may still be running:%s (%s)", names->str, why_unsure);
+        say_and_record(report, "these moves may still be running:%s (%s)", names->str, why_unsure);
     else if (moves->len > 0)
-        tell(report, "these moves are still running:%s", names->str);
+        say_and_record(report, "these moves are still running:%s", names->str);
 }
 
-/* The plan has the running moves too, so that the next mount takes over their throttle. */
+/* Saves the moves as a plan, says how to continue them, and returns the plan's path or NULL. The plan has the running
+ * moves too, so that the next mount takes over their throttle. */
 static char *save_plan(const struct app *a, const GArray *moves, const char *command, GString *report)
 {
     g_autoptr(Bytes) plan = reassignment_encode(moves, NULL);
@@ -92,7 +93,7 @@ static char *save_plan(const struct app *a, const GArray *moves, const char *com
         g_string_append_printf(script, "echo %d > .state/admin/max_moves && ", limits.max_moves);
     g_string_append(script, "cat \"$0\" > admin/reassign_partitions && cat .state/settled > /dev/null");
     g_autofree char *script_word = text_shell_word(script->str), *path_word = text_shell_word(path);
-    tell(report, "to continue the moves: %s -- sh -c %s %s", command, script_word, path_word);
+    say_and_record(report, "to continue the moves: %s -- sh -c %s %s", command, script_word, path_word);
     return g_steal_pointer(&path);
 }
 
@@ -105,16 +106,17 @@ bool run_moves_report(const struct app *a, const char *command, char **ret_plan)
     const struct reconciler *state = mover_state(mover);
     g_autoptr(GPtrArray) removals = throttle_ledger_leftovers(state->ledger);
     g_autofree char *list = reassignment_names(dropped);
-    tell_running(report, moves, why);
+    report_running(report, moves, why);
     if (removals->len > 0)
-        tell(report, "the throttle stays in the cluster. A later mount removes it if the same plan is written again");
+        say_and_record(report,
+                "the throttle stays in the cluster. A later mount removes it if the same plan is written again");
     for (guint i = 0; i < removals->len; i++)
-        tell(report, "to remove the throttle: %s", (char *)removals->pdata[i]);
+        say_and_record(report, "to remove the throttle: %s", (char *)removals->pdata[i]);
     if (dropped->len > 0)
-        tell(report, "these moves were still waiting, and were dropped: %s. To continue, write the same plan again",
-                list);
+        say_and_record(report,
+                "these moves were still waiting, and were dropped: %s. To continue, write the same plan again", list);
     if (state->skipped > 0)
-        tell(report, "waiting moves that were skipped, for the reasons above: %" PRIu64, state->skipped);
+        say_and_record(report, "waiting moves that were skipped, for the reasons above: %" PRIu64, state->skipped);
     if (dropped->len == 0 && removals->len == 0)
         return state->skipped > 0;
     move_queue_list(&state->queue, /* waiting= */ true, moves);

@@ -23,7 +23,7 @@ struct keyrings {
     long persistent, user;
 };
 
-/* Linking a keyring needs its possession, which a link from the process keyring gives. */
+/* Links both keyrings into the process keyring, because a process can later link only a keyring that it possesses. */
 static struct keyrings possess_keyrings(void)
 {
     struct keyrings k = {.persistent = syscall(SYS_keyctl, KEYCTL_GET_PERSISTENT, -1L, (long)KEY_SPEC_PROCESS_KEYRING),
@@ -38,7 +38,8 @@ static void link_keyring(long outer, long inner)
         syscall(SYS_keyctl, KEYCTL_LINK, outer, inner);
 }
 
-/* The inner keyrings have the names of the outer ones, and would replace them in the process keyring. */
+/* Links each outer keyring into its inner one. The inner ones stay out of the process keyring, where they would replace
+ * the outer ones of the same names. */
 static void link_keyrings(struct keyrings outer)
 {
     link_keyring(outer.persistent, syscall(SYS_keyctl, KEYCTL_GET_PERSISTENT, -1L, (long)KEY_SPEC_THREAD_KEYRING));
@@ -59,7 +60,7 @@ static bool write_file(const char *path, const char *text)
     return written;
 }
 
-/* The daemon keeps the namespace's capabilities. The command loses them when it is executed. 0 or an errno. */
+/* Returns 0 or an errno. The daemon keeps the new namespace's capabilities, and the command loses them at its exec. */
 static int enter_namespace(void)
 {
     g_autofree char *uid_map = g_strdup_printf("%u %u 1", geteuid(), geteuid());
@@ -72,7 +73,7 @@ static int enter_namespace(void)
     return 0;
 }
 
-/* NULL: no setting of this machine is known to forbid a user namespace. */
+/* Returns which setting of this machine forbids a user namespace, or NULL if none is known to. */
 static const char *find_namespace_ban(void)
 {
     static const struct {
@@ -92,10 +93,8 @@ static const char *find_namespace_ban(void)
     return NULL;
 }
 
-/* ---- the whole ---- */
-
-/* fusermount3 mounts without /etc/mtab, but then refuses to unmount. A process with the capability needs no helper, and
- * is told that the directory is no mount point. */
+/* Returns whether a mount here could be unmounted. fusermount3 mounts without /etc/mtab, but then refuses to unmount. A
+ * process with CAP_SYS_ADMIN needs no helper, and umount2() tells it that the directory is no mount point. */
 static bool could_unmount(const char *mountpoint)
 {
     return access("/etc/mtab", R_OK) == 0 || umount2(mountpoint, UMOUNT_NOFOLLOW) == 0 || errno != EPERM;
@@ -108,7 +107,7 @@ int run_gain_right_to_mount(const char *mountpoint, bool *ret_entered, char **re
         return 0;
     if (!procfs_is_mounted())
         return explain(-EPERM, ret_why, "cannot mount as an ordinary user: " PROCFS_IS_MISSING "; " WITHOUT_FUSE);
-    const char *ban = find_namespace_ban(); /* The new namespace has its own limits. */
+    const char *ban = find_namespace_ban(); /* This comes first, because a new namespace has its own limits. */
     int err = enter_namespace();
     *ret_entered = err == 0 && mount_is_possible(mountpoint);
     if (*ret_entered)

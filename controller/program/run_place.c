@@ -28,7 +28,7 @@ char *run_place_name(const char *source)
     return directory_name(name);
 }
 
-/* A script that empties /tmp does not look into the user's runtime directory. */
+/* Prefers the user's runtime directory to /tmp, where a script that empties /tmp would descend into the mount. */
 static const char *choose_parent(void)
 {
     const char *runtime = getenv("XDG_RUNTIME_DIR");

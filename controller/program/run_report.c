@@ -10,10 +10,10 @@
 #include "fs/base/text.h"
 #include "fs/fuse/terminal/notices.h"
 
-/* Of the held writes at the end. */
+/* The report after the unmount lists at most this many held writes. */
 enum { MAX_LINES = 20 };
 
-/* Those of the mount while it reports held writes, which can happen under a full-screen program. */
+/* Set while held writes are reported. The notices delay a line as long as a full-screen program has the terminal. */
 static struct notices *notices;
 
 void run_say(const char *fmt, ...)
@@ -54,7 +54,7 @@ void run_greet(const struct app *a)
 
 /* ---- held writes ---- */
 
-/* The user has seen the whole line, so its first clause is enough. */
+/* Prints only the first clause of the write's effect, because the user saw all of it when the write was held. */
 static void report_held_event(enum held_event event, const struct held_write *w)
 {
     const char *text = w->review.text->str, *end = strstr(text, "; ");
@@ -84,8 +84,6 @@ void run_follow_held_writes(struct app *a)
     held_writes_observe(held_writes_of(a), report_held_event);
     a->each_second = expire_held_writes;
 }
-
-/* ---- what is left ---- */
 
 void run_report_held_writes(const struct app *a)
 {

@@ -2,11 +2,11 @@
 /* What --run says on stderr, besides the lines of `.state/errors`. */
 #include "controller/program/app.h"
 
-/* A line, with control characters escaped. */
+/* Prints one line, with its control characters escaped. */
 void run_say(const char *fmt, ...) G_GNUC_PRINTF(1, 2);
-/* When the mount is ready: from now on, a line for each held write that is applied or expires. */
+/* Call this when the mount is ready. From then on, a line is printed for each held write that is applied or expires. */
 void run_follow_held_writes(struct app *a);
-/* One line for an interactive shell. */
+/* Prints the greeting of an interactive shell, which names the cluster and says whether it is writable. */
 void run_greet(const struct app *a);
 /* After the unmount: names the writes that are still held. */
 void run_report_held_writes(const struct app *a);

@@ -11,7 +11,7 @@
 
 #define TIME_FORMAT "%Y%m%dT%H%M%SZ"
 
-/* NULL: the user has no home. */
+/* Returns NULL if the user has no home directory. */
 static char *state_directory_of_user(void)
 {
     const char *state = getenv("XDG_STATE_HOME");
@@ -44,7 +44,7 @@ static char *save_in(const char *directory, const char *source, const struct sav
         close(fd);
     if (err == 0)
         return g_steal_pointer(&path);
-    if (fd >= 0) /* Half a script would undo half of the changes. */
+    if (fd >= 0) /* A partial file is removed, because half a script would undo half of the changes. */
         unlink(path);
     if (kind->what)
         run_say("cannot save %s in %s: %s", kind->what, directory, strerror(err));
@@ -58,7 +58,7 @@ char *run_save(const char *source, const struct saved_kind *kind, const char *te
     return path ? path : save_in(g_get_tmp_dir(), source, kind, text); /* A container often has no writable home. */
 }
 
-/* The names sort by their time. */
+/* The names start with the prefix and the time, so strcmp() tells which file is newer. */
 char *run_find_saved(const char *source, const struct saved_kind *kind, int days)
 {
     g_autoptr(GDateTime) now = g_date_time_new_now_utc(), then = g_date_time_add_days(now, -days);

@@ -9,9 +9,7 @@
 #include "controller/program/run_report.h"
 #include "fs/base/text.h"
 
-/* ---- the command ---- */
-
-/* Accepts NULL for `value`. */
+/* Appends the prefix and the quoted value, or nothing if `value` is NULL. */
 static void add_word(GString *command, const char *prefix, const char *value)
 {
     if (!value)
@@ -42,8 +40,8 @@ static void add_connection(GString *command, const struct options *o)
     add_word(command, "-o cluster_id=", o->cluster_id);
 }
 
-/* With -o confirm, the script would stop halfway, at a write that is held. A hosted cluster keeps a record, and so
- * passes the script's check, only with guards or -o confirm. */
+/* Appends the mount's mode. -o confirm is left out, because the script would stop at a held write. A hosted cluster
+ * gets -o guard instead, because the script checks for `.state/undo`, which it has only with one of the two. */
 static void add_mode(GString *command, const struct options *o, const struct source *source)
 {
     if (o->adopt)
@@ -75,9 +73,7 @@ char *run_undo_command(const struct options *o, const struct source *source)
     return g_string_free(command, FALSE);
 }
 
-/* ---- the script ---- */
-
-/* Once the script has taken the moves back, no greeting may offer the plan that continues them. */
+/* Returns a command that renames the saved plan, so that no later greeting offers to continue the undone moves. */
 static char *retire_plan_command(const char *plan)
 {
     g_autofree char *undone = g_strconcat(plan, ".undone", NULL);

@@ -2,8 +2,8 @@
 /* The undo script that --run leaves, and the command that runs it. */
 #include "controller/program/app.h"
 
-/* A command that mounts the same cluster in the same way, up to the `--`. It has absolute paths, so call this
- * before changing the directory. To be freed. */
+/* Returns a command that mounts the same cluster in the same way, up to the `--`. It has absolute paths, so call this
+ * before changing the directory. The caller frees it. */
 char *run_undo_command(const struct options *o, const struct source *source);
 /* After the unmount: if the cluster may have been changed, saves the script, and says how to run it with that command.
  * `plan` is the file from run_moves_report(), or NULL. */

@@ -18,7 +18,7 @@
 
 #define STATUS_FILE "/.state/status"
 
-/* Requests fail at the limit, and the rest of the promised 25 seconds is for judging what has been read. */
+/* --status must end within 25 seconds. Requests fail at the limit, and the rest is for judging what has been read. */
 enum { TIME_LIMIT_MS = 22500, JUDGING_MS = 1500, NO_VERDICT = -1 };
 
 /* Whoever prints the verdict holds the lock, so that there is only one. */
@@ -40,8 +40,8 @@ int fail_status(const char *why)
     return VERDICT_UNKNOWN;
 }
 
-/* The screen says what could not be read, and cron would mail each line on stderr. */
-static bool drop_line(struct app *a, int err, const char *subject, const char *line)
+/* Nothing is printed, because the status says what could not be read, and cron would mail each line on stderr. */
+static bool suppress_error(struct app *a, int err, const char *subject, const char *line)
 {
     return false;
 }
@@ -55,7 +55,7 @@ static void read_screen(struct app *a)
     app_stop(a);
 }
 
-/* The brokers of a cluster directory run in the process that has mounted it, so only that one can judge them. */
+/* Reads the status from a running mount, because only the daemon that hosts the brokers can judge them. */
 static int read_from_mount(const struct options *o, const struct mounted *m, GString *screen, char **ret_why)
 {
     int rc = mounted_check_use(m, o, ret_why);
@@ -71,7 +71,8 @@ static int read_from_source(struct app *a, char **ret_why)
 {
     struct status *s = a->ctx;
     int rc = app_open(a, ret_why);
-    /* The client exists once the user's files have been read, and `a->cluster` once the source has been. */
+    /* An unreachable cluster gets a verdict, but a mistake in the user's files does not. The client exists once those
+     * files have been read, and `a->cluster` once the source has been. */
     bool is_of_cluster = rc < 0 && rc != -EINVAL && a->source.kind.live && a->client && !a->cluster;
     if (is_of_cluster && time_limit_has_passed() && client_has_reached_a_broker(a->client))
         return rc;
@@ -85,7 +86,7 @@ static int read_from_source(struct app *a, char **ret_why)
     return rc == 0 ? -s->err : rc;
 }
 
-/* This ends the waits that no request's timeout covers, such as one for a disk or a name server. */
+/* Ends the process after the time limit, because no request's timeout covers a wait for a disk or a name server. */
 static void *exit_when_late(void *unused)
 {
     for (int64_t left_ms; (left_ms = time_limit_ms() + JUDGING_MS - monotonic_ms()) > 0;)
@@ -128,7 +129,7 @@ int print_status(const struct options *o)
     g_auto(Mounted) mounted = {0};
     struct scope scope = {0};
     struct status status = {.screen = screen};
-    struct app a = {.options = o, .echo = drop_line, .ready = read_screen, .ctx = &status};
+    struct app a = {.options = o, .echo = suppress_error, .ready = read_screen, .ctx = &status};
     signal(SIGPIPE, SIG_IGN); /* A broker may close its connection at any time. */
     state_add_tree_needs(&scope, STATUS_FILE);
     int rc = start_time_limit(&why);

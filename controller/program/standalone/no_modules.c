@@ -1,5 +1,5 @@
-/* Keeps the static file from loading shared libraries. Those of the machine are built for its own glibc, and can crash
- * a program that contains another. */
+/* Keeps the static executable from loading shared libraries. Those of the machine are built for its own glibc, and can
+ * crash a program that contains another. */
 #include <nss.h>
 #include <openssl/crypto.h>
 #include <string.h>
@@ -20,7 +20,7 @@ void *__wrap___libc_dlopen_mode(const char *file, int mode)
     return NULL;
 }
 
-/* GLib would convert the text from the character set in $CHARSET, and return NULL without its module. It is ASCII. */
+/* GLib would convert the text from $CHARSET, and return NULL without that module. The text is ASCII anyway. */
 const char *__wrap_g_strerror(int err)
 {
     return strerror(err);

@@ -39,7 +39,7 @@ static void *register_ciphers(void *unused)
             EVP_rc2_40_cbc(), EVP_rc2_64_cbc(), EVP_rc2_cbc(), EVP_rc4_40(), EVP_rc4(), EVP_des_cbc()};
     /* OpenSSL's own table must be filled first, or it would replace these entries. */
     OPENSSL_init_crypto(OPENSSL_INIT_ADD_ALL_CIPHERS, NULL);
-    /* OpenSSL looks for a provider for its own ciphers, but not for a copy. */
+    /* Copies are registered, because OpenSSL looks for a provider for its own ciphers, but not for a copy. */
     for (size_t i = 0; i < G_N_ELEMENTS(ciphers); i++)
         EVP_add_cipher(EVP_CIPHER_meth_dup(ciphers[i]));
     EVP_PBE_alg_add(NID_pbeWithMD5AndDES_CBC, EVP_des_cbc(), EVP_md5(), begin_pbes1);
