@@ -86,7 +86,7 @@ static struct place split_path(const char *path)
 static struct place find_place(struct state_file *f)
 {
     struct place at = split_path(f->question->path);
-    for (const struct state_row *row = state_rows; !at.row && row < state_rows + n_state_rows; row++) {
+    for (const struct state_row *row = state_rows(); !at.row && row->pattern; row++) {
         guint used;
         const char *rest = match(row->pattern, &at, &used);
         if (!rest || (used < at.n && !row->below) || (*rest && at.exists))
@@ -105,7 +105,7 @@ void state_add_tree_needs(struct scope *scope, const char *path)
 {
     struct place at = split_path(path);
     unsigned parts = SCOPE_TOPICS;
-    for (const struct state_row *row = state_rows; row < state_rows + n_state_rows; row++) {
+    for (const struct state_row *row = state_rows(); row->pattern; row++) {
         guint used;
         const char *rest = match(row->pattern, &at, &used);
         bool is_its_row = rest && !*rest && (used == at.n || row->below);
@@ -145,7 +145,7 @@ static void list_directory(struct state_file *f, const struct place *at, GArray 
 {
     bool fenced = f->broker >= 0 && broker_is_fenced(f->query, f->broker);
     const char *last = "";
-    for (const struct state_row *row = state_rows; row < state_rows + n_state_rows; row++) {
+    for (const struct state_row *row = state_rows(); row->pattern; row++) {
         guint used;
         const char *rest = match(row->pattern, at, &used);
         bool is_hidden = row->is_served_by_fs || row->is_unlisted || (fenced && (row->needs & NEEDS_RUNNING));

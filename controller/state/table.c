@@ -1,12 +1,13 @@
 #include "controller/state/table.h"
 
+#include <string.h>
 #include "controller/kafka/partition_faults.h"
 #include "controller/state/files.h"
 
 static void read_readme(struct state_file *f)
 {
     g_string_append(f->text, "The state of the cluster. An unknown field is -. See `man 5 kafkafs`.\n\n");
-    for (const struct state_row *row = state_rows; row < state_rows + n_state_rows; row++) {
+    for (const struct state_row *row = state_rows(); row->pattern; row++) {
         g_autofree char *path = g_strconcat(row->pattern, row->below ? "/" : NULL, row->below, NULL);
         if (row->summary)
             g_string_append_printf(f->text, "%-34s %s\n", path, row->summary);
@@ -25,12 +26,12 @@ static const int partition_lists[] = {
 #define OF_GROUP(view)                                                                                                 \
     .read = read_group_file, .sweep = sweep_group_files, .variant = (view), .needs = NEEDS_BROKERS,                    \
     .scope = SCOPE_OFFSETS_TOPIC
-#define VIEW_OF_BROKERS .read = read_table_view, .reads_all = true, .needs = NEEDS_BROKERS, .scope = SCOPE_TOPICS
+#define VIEW(...) .view = (&(const struct view){__VA_ARGS__})
 #define OF_BROKER(name, paths, summary, ...)                                                                           \
     {"brokers/B/" name, summary, .needs = NEEDS_RUNNING, .below = (paths), .read = __VA_ARGS__}
 
 /* clang-format off */
-const struct state_row state_rows[] = {
+static const struct state_row declared_rows[] = {
     {"README", "this list", .read = read_readme, .scope = SCOPE_OFFSETS_TOPIC},
     {"status", "the cluster on one screen, problems first", .read = read_cluster_status, .reads_all = true,
         .is_unsized = true, .scope = SCOPE_TOPICS},
@@ -68,35 +69,55 @@ const struct state_row state_rows[] = {
         .read = read_max_moves, .has_operation = true, .needs = NEEDS_BROKERS},
 
     {"tables/problems", "LEVEL RULE SUBJECT TEXT; empty only if all is well", .read = read_problems_table,
-        .reads_all = true, .scope = SCOPE_TOPICS},
+        .reads_all = true, .scope = SCOPE_TOPICS,
+        VIEW("LEVEL,RULE,SUBJECT,TEXT", {COLUMN_TEXT, COLUMN_TEXT, COLUMN_VERBATIM, COLUMN_TEXT},
+            .if_empty = "There are no problems.")},
     {"tables/topics", "TOPIC BYTES MESSAGES LAST_WRITE GROUPS", .read = read_topics_table, .reads_all = true,
-        .needs = NEEDS_BROKERS, .scope = SCOPE_TOPICS},
+        .needs = NEEDS_BROKERS, .scope = SCOPE_TOPICS,
+        VIEW("TOPIC,>SIZE,>MESSAGES,LAST WRITE,>GROUPS",
+            {COLUMN_TEXT, COLUMN_SIZE, COLUMN_COUNT, COLUMN_TIME, COLUMN_COUNT}, .if_empty = "There are no topics.",
+            .details = ".state/topics/TOPIC/status", .optional = 1 << 3,
+            .summary = "for people: tables/topics with a header and units; each table has a view")},
     {"tables/partitions", "TOPIC PARTITION LEADER REPLICAS ISR", .read = read_partitions_table, .reads_all = true,
-        .scope = SCOPE_TOPICS},
+        .scope = SCOPE_TOPICS,
+        VIEW("TOPIC,>PARTITION,>LEADER,REPLICAS,ISR",
+            {COLUMN_TEXT, COLUMN_TEXT, COLUMN_LEADER, COLUMN_TEXT, COLUMN_TEXT},
+            .if_empty = "There are no partitions.")},
     {"tables/replicas", "TOPIC PARTITION BROKER BYTES; hosted: write such lines", .read = read_replicas_table,
-        .reads_all = true, .needs = NEEDS_BROKERS, .has_operation = true, .scope = SCOPE_TOPICS},
+        .reads_all = true, .needs = NEEDS_BROKERS, .has_operation = true, .scope = SCOPE_TOPICS,
+        VIEW("TOPIC,>PARTITION,>BROKER,>SIZE", {COLUMN_TEXT, COLUMN_TEXT, COLUMN_TEXT, COLUMN_SIZE},
+            .if_empty = "There are no replicas.")},
     {"tables/disks", "BROKER BYTES FREE TOTAL PATH; hosted: write such lines", .read = read_disks_table,
-        .reads_all = true, .needs = NEEDS_BROKERS, .has_operation = true, .scope = SCOPE_TOPICS},
+        .reads_all = true, .needs = NEEDS_BROKERS, .has_operation = true, .scope = SCOPE_TOPICS,
+        VIEW(">BROKER,>LOGS,>FREE,>TOTAL,>USED,PATH",
+            {COLUMN_TEXT, COLUMN_SIZE, COLUMN_SIZE, COLUMN_SIZE, COLUMN_USED, COLUMN_TEXT},
+            .if_empty = "There are no brokers.",
+            .why_unknown = "a broker does not report the size of its disks, as before Kafka 3.3")},
     {"tables/moves", "TOPIC PARTITION BROKER COPIED TOTAL", .read = read_moves_table, .reads_all = true,
-        .needs = NEEDS_BROKERS, .scope = SCOPE_TOPICS},
+        .needs = NEEDS_BROKERS, .scope = SCOPE_TOPICS,
+        VIEW("TOPIC,>PARTITION,>TO BROKER,>COPIED,>TOTAL,PROGRESS",
+            {COLUMN_TEXT, COLUMN_TEXT, COLUMN_TEXT, COLUMN_SIZE, COLUMN_SIZE, COLUMN_PROGRESS},
+            .if_empty = "No replica is being copied.",
+            .details = ".state/admin/throttle sets the speed of this mount's moves")},
     {"tables/groups", "GROUP STATE MEMBERS LAG", .read = read_groups_table, .reads_all = true, .needs = NEEDS_BROKERS,
-        .scope = SCOPE_TOPICS},
+        .scope = SCOPE_TOPICS,
+        VIEW("GROUP,STATE,>MEMBERS,>LAG,PROBLEM", {COLUMN_TEXT, COLUMN_TEXT, COLUMN_COUNT, COLUMN_COUNT, COLUMN_TEXT},
+            .if_empty = "There are no groups.", .details = ".state/groups/GROUP/status",
+            .why_unknown = "a group has no lag until it has committed an offset", .read = read_marked_groups)},
     {"tables/offsets", "GROUP TOPIC PARTITION COMMITTED END LAG", .read = read_offsets_table, .reads_all = true,
-        .needs = NEEDS_BROKERS, .scope = SCOPE_TOPICS},
+        .needs = NEEDS_BROKERS, .scope = SCOPE_TOPICS,
+        VIEW("GROUP,TOPIC,>PARTITION,>COMMITTED,>END,>LAG",
+            {COLUMN_TEXT, COLUMN_TEXT, COLUMN_TEXT, COLUMN_COUNT, COLUMN_COUNT, COLUMN_COUNT},
+            .if_empty = "No group has an offset.",
+            .why_unknown = "a partition has no lag until the group has committed an offset", .optional = 1 << 3)},
     {"tables/quorum", "KRaft: NODE ROLE END_OFFSET LAG LAST_FETCH", .read = read_quorum_table,
-        .needs = NEEDS_REMOTE | NEEDS_KRAFT, .scope = SCOPE_TOPICS},
-    {"tables/acls", "FILE PERMISSION OPERATION HOST PRINCIPAL", .read = read_acls_table, .scope = SCOPE_ACLS},
-
-    {"views/topics", "for people: tables/topics with a header and units; each table has a view", VIEW_OF_BROKERS},
-    {"views/problems", .read = read_table_view, .reads_all = true, .scope = SCOPE_TOPICS},
-    {"views/partitions", .read = read_table_view, .reads_all = true, .scope = SCOPE_TOPICS},
-    {"views/replicas", VIEW_OF_BROKERS},
-    {"views/disks", VIEW_OF_BROKERS},
-    {"views/moves", VIEW_OF_BROKERS},
-    {"views/groups", VIEW_OF_BROKERS},
-    {"views/offsets", VIEW_OF_BROKERS},
-    {"views/quorum", .read = read_table_view, .needs = NEEDS_REMOTE | NEEDS_KRAFT, .scope = SCOPE_TOPICS},
-    {"views/acls", .read = read_table_view, .scope = SCOPE_ACLS},
+        .needs = NEEDS_REMOTE | NEEDS_KRAFT, .scope = SCOPE_TOPICS,
+        VIEW(">NODE,ROLE,>END OFFSET,>LAG,LAST FETCH",
+            {COLUMN_TEXT, COLUMN_TEXT, COLUMN_COUNT, COLUMN_COUNT, COLUMN_TIME}, .if_empty = "The quorum has no nodes.",
+            .why_unknown = "a node has not fetched from this leader, or the leader does not tell when")},
+    {"tables/acls", "FILE PERMISSION OPERATION HOST PRINCIPAL", .read = read_acls_table, .scope = SCOPE_ACLS,
+        VIEW("FILE,PERMISSION,OPERATION,HOST,PRINCIPAL",
+            {COLUMN_TEXT, COLUMN_TEXT, COLUMN_TEXT, COLUMN_TEXT, COLUMN_TEXT}, .if_empty = "There are no ACLs.")},
 
     {"controller/broker", "the controller's id", .read = read_view, .variant = VIEW_BROKER, .tells_health = true,
         .scope = SCOPE_TOPICS},
@@ -177,4 +198,29 @@ const struct state_row state_rows[] = {
 };
 /* clang-format on */
 
-const size_t n_state_rows = G_N_ELEMENTS(state_rows);
+/* Returns the declared rows, with the rows of the views after the last table. A view needs and reads what its table
+ * does, and its variant is the index of the table's row. */
+static void *add_views(void *unused)
+{
+    GArray *rows = g_array_new(/* zero_terminated= */ TRUE, FALSE, sizeof(struct state_row));
+    g_autoptr(GArray) views = g_array_new(FALSE, FALSE, sizeof(struct state_row));
+    for (const struct state_row *row = declared_rows; row < declared_rows + G_N_ELEMENTS(declared_rows); row++) {
+        if (row->view) {
+            const struct state_row view = {g_strconcat("views", strchr(row->pattern, '/'), NULL), row->view->summary,
+                    .read = read_table_view, .reads_all = row->reads_all, .needs = row->needs, .scope = row->scope,
+                    .variant = (int)rows->len};
+            g_array_insert_val(views, view.summary ? 0 : views->len, view);
+        } else {
+            g_array_append_vals(rows, views->data, views->len);
+            g_array_set_size(views, 0);
+        }
+        g_array_append_vals(rows, row, 1);
+    }
+    return g_array_free(rows, FALSE);
+}
+
+const struct state_row *state_rows(void)
+{
+    static GOnce once = G_ONCE_INIT;
+    return g_once(&once, add_views, NULL);
+}

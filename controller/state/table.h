@@ -1,12 +1,11 @@
 #pragma once
 /* The one list of what `.state` holds. Listings and `.state/README` come from it. */
-#include <stddef.h>
 #include "controller/bootstrap/scope.h"
-#include "controller/state/file.h"
+#include "controller/state/views.h"
 
 /* What a row needs. Without it, the file does not exist. */
 enum {
-    NEEDS_BROKERS = 1 << 0, /* hosted or live */
+    NEEDS_BROKERS = 1 << 0, /* hosted or remote */
     NEEDS_HOSTED = 1 << 1,
     NEEDS_REMOTE = 1 << 2,
     NEEDS_KRAFT = 1 << 3,
@@ -27,7 +26,7 @@ struct state_row {
     const char *summary;
     /* A file appends to the query's text. A directory only fails if it does not exist. NULL: fs/ serves the row. */
     file_function *read;
-    /* These two apply to live brokers. `reads_all` says that `read` reads the whole cluster, and so must queue
+    /* These two apply to remote brokers. `reads_all` says that `read` reads the whole cluster, and so must queue
      * (readers/fetch.h); the pattern may then have no placeholder but B. `sweep` reads the file of all groups, topics
      * or logs at once, and calls keep_swept() for each (readers/series.h). */
     bool reads_all;
@@ -43,16 +42,17 @@ struct state_row {
     file_function *list; /* of a directory: sets the query's content to the names that its last component can have */
     /* The form of the paths below the pattern, if `read` answers for all of them by setting the query's content. */
     const char *below;
-    /* On live brokers, its stat does not read it, so that `ls -l .state` waits for no broker. */
+    /* On remote brokers, its stat does not read it, so that `ls -l .state` waits for no broker. */
     bool is_unsized;
     /* No listing shows it, and no stat reads it, so one user's stat cannot leave its content for another's read. */
     bool is_unlisted;
-    bool is_served_by_fs; /* fs/ lists it, and asks for its content only to show progress (fs/fuse/terminal/progress.h)
-                           */
-    bool has_operation;   /* its row in namespace/paths.c plans a write to it */
-    file_function *write; /* instead, for a switch of a hosted broker */
-    bool planned;         /* instead: admin/confirm/confirm.c plans it */
+    /* fs/ lists it, and asks for its content only to show progress (fs/fuse/terminal/progress.h). */
+    bool is_served_by_fs;
+    bool has_operation;      /* its row in namespace/paths.c plans a write to it */
+    file_function *write;    /* instead, for a switch of a hosted broker */
+    bool planned;            /* instead: admin/confirm/confirm.c plans it */
+    const struct view *view; /* of a table, which gets a row in `views/` from it */
 };
 
-extern const struct state_row state_rows[];
-extern const size_t n_state_rows;
+/* Returns all rows, including those of the views. A row without a pattern ends them. */
+const struct state_row *state_rows(void);

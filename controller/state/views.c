@@ -6,64 +6,7 @@
 #include "fs/base/clock.h"
 #include "fs/base/units.h"
 
-enum column_type {
-    COLUMN_END,
-    COLUMN_TEXT,
-    COLUMN_VERBATIM, /* `-` is a value, and does not mean unknown */
-    COLUMN_LEADER,   /* -1 means none */
-    COLUMN_COUNT,
-    COLUMN_SIZE,
-    COLUMN_TIME,
-    /* These two have no field in the table, and are computed from the two before them. */
-    COLUMN_USED,     /* after the free and the total bytes */
-    COLUMN_PROGRESS, /* after the copied and the total bytes */
-};
-
-enum { MAX_COLUMNS = 6, BAR_WIDTH = 10 };
-
-static const struct view {
-    const char *name, *headers;
-    enum column_type types[MAX_COLUMNS + 1];
-    const char *if_empty;
-    const char *details;     /* where to go from here; may be NULL */
-    const char *why_unknown; /* for a `-` that the table does not explain with a warning; may be NULL */
-    /* The columns, as bits, in which the table has `-` without a warning for a value that does not exist. */
-    unsigned optional;
-    file_function *read; /* gives the rows instead of the table's function; may be NULL */
-} views[] = {
-        {"problems", "LEVEL,RULE,SUBJECT,TEXT", {COLUMN_TEXT, COLUMN_TEXT, COLUMN_VERBATIM, COLUMN_TEXT},
-                .if_empty = "There are no problems."},
-        {"topics", "TOPIC,>SIZE,>MESSAGES,LAST WRITE,>GROUPS",
-                {COLUMN_TEXT, COLUMN_SIZE, COLUMN_COUNT, COLUMN_TIME, COLUMN_COUNT}, .if_empty = "There are no topics.",
-                .details = ".state/topics/TOPIC/status", .optional = 1 << 3},
-        {"partitions", "TOPIC,>PARTITION,>LEADER,REPLICAS,ISR",
-                {COLUMN_TEXT, COLUMN_TEXT, COLUMN_LEADER, COLUMN_TEXT, COLUMN_TEXT},
-                .if_empty = "There are no partitions."},
-        {"replicas", "TOPIC,>PARTITION,>BROKER,>SIZE", {COLUMN_TEXT, COLUMN_TEXT, COLUMN_TEXT, COLUMN_SIZE},
-                .if_empty = "There are no replicas."},
-        {"disks", ">BROKER,>LOGS,>FREE,>TOTAL,>USED,PATH",
-                {COLUMN_TEXT, COLUMN_SIZE, COLUMN_SIZE, COLUMN_SIZE, COLUMN_USED, COLUMN_TEXT},
-                .if_empty = "There are no brokers.",
-                .why_unknown = "a broker does not report the size of its disks, as before Kafka 3.3"},
-        {"moves", "TOPIC,>PARTITION,>TO BROKER,>COPIED,>TOTAL,PROGRESS",
-                {COLUMN_TEXT, COLUMN_TEXT, COLUMN_TEXT, COLUMN_SIZE, COLUMN_SIZE, COLUMN_PROGRESS},
-                .if_empty = "No replica is being copied.",
-                .details = ".state/admin/throttle sets the speed of this mount's moves"},
-        {"groups", "GROUP,STATE,>MEMBERS,>LAG,PROBLEM",
-                {COLUMN_TEXT, COLUMN_TEXT, COLUMN_COUNT, COLUMN_COUNT, COLUMN_TEXT}, .if_empty = "There are no groups.",
-                .details = ".state/groups/GROUP/status",
-                .why_unknown = "a group has no lag until it has committed an offset", .read = read_marked_groups},
-        {"offsets", "GROUP,TOPIC,>PARTITION,>COMMITTED,>END,>LAG",
-                {COLUMN_TEXT, COLUMN_TEXT, COLUMN_TEXT, COLUMN_COUNT, COLUMN_COUNT, COLUMN_COUNT},
-                .if_empty = "No group has an offset.",
-                .why_unknown = "a partition has no lag until the group has committed an offset", .optional = 1 << 3},
-        {"quorum", ">NODE,ROLE,>END OFFSET,>LAG,LAST FETCH",
-                {COLUMN_TEXT, COLUMN_TEXT, COLUMN_COUNT, COLUMN_COUNT, COLUMN_TIME},
-                .if_empty = "The quorum has no nodes.",
-                .why_unknown = "a node has not fetched from this leader, or the leader does not tell when"},
-        {"acls", "FILE,PERMISSION,OPERATION,HOST,PRINCIPAL",
-                {COLUMN_TEXT, COLUMN_TEXT, COLUMN_TEXT, COLUMN_TEXT, COLUMN_TEXT}, .if_empty = "There are no ACLs."},
-};
+enum { BAR_WIDTH = 10 };
 
 struct rendering {
     const struct view *view;
@@ -132,30 +75,14 @@ static void add_row(struct rendering *r, char *line)
     }
 }
 
-static const struct view *find_view(const char *name)
-{
-    for (size_t i = 0; i < G_N_ELEMENTS(views); i++)
-        if (strcmp(views[i].name, name) == 0)
-            return &views[i];
-    g_assert_not_reached();
-}
-
-static const struct state_row *find_table(const char *name)
-{
-    g_autofree char *pattern = g_strconcat("tables/", name, NULL);
-    for (size_t i = 0; i < n_state_rows; i++)
-        if (strcmp(state_rows[i].pattern, pattern) == 0)
-            return &state_rows[i];
-    g_assert_not_reached();
-}
-
 void read_table_view(struct state_file *f)
 {
     struct query *q = f->query;
     if (!begin_file_for_people(f))
         return;
-    const struct view *view = find_view(f->file);
-    const char *table = read_other_file(f, view->read ? view->read : find_table(f->file)->read, 0);
+    const struct state_row *table_row = &state_rows()[f->variant];
+    const struct view *view = table_row->view;
+    const char *table = read_other_file(f, view->read ? view->read : table_row->read, 0);
     bool has_doubt = !table || q->warnings->len > 0;
     g_autoptr(Sheet) sheet = sheet_new(view->headers);
     g_autofree char *lines = g_strdup(table);

@@ -21,7 +21,7 @@ COMMANDS = {('rmdir', '.state/groups/g'), ('mkdir', '.state/groups/new'), ('unli
 
 
 def rows():
-    text = Path(table).read_text().split('state_rows[] = {')[1].split('\n};')[0]
+    text = Path(table).read_text().split('declared_rows[] = {')[1].split('\n};')[0]
     for row in re.split(r'\n    (?=\S)', text)[1:]:
         macro, name = re.match(r'(\w*)[({]"(.*?)"', row).groups()
         prefix = {'': '', 'PARTITION_LIST': 'partitions/', 'OF_BROKER': 'brokers/B/'}[macro]
@@ -29,6 +29,8 @@ def rows():
             continue
         below = re.search(r'\.below = "(.*?)"', row) or re.match(r'OF_BROKER\(".*?", "(.*?)"', row)
         yield prefix + name.rstrip('/'), below[1] if below else None
+        if name.startswith('tables/'):
+            yield name.replace('tables/', 'views/'), None
 
 
 def example(pattern):

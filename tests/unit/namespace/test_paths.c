@@ -147,7 +147,7 @@ static void only_secret_configs_are_not_quoted(void **state)
 static void both_tables_agree_on_state(void **state)
 {
     size_t n_operations = 0;
-    for (const struct state_row *row = state_rows; row < state_rows + n_state_rows; row++) {
+    for (const struct state_row *row = state_rows(); row->pattern; row++) {
         g_autofree char *path = g_strconcat("/.state/", row->pattern, NULL);
         if (row->has_operation != (path_row_of(path)->state.lines != NULL))
             fail_msg("%s", path);

@@ -71,19 +71,19 @@ static void the_readme_has_every_file(void **state)
 {
     g_autofree char *text = state_ask_text(&(struct state_config){.admin = &admin},
             (struct state_question){.query = STATE_READ, .path = "/.state/README"});
-    for (const struct state_row *row = state_rows; row < state_rows + n_state_rows; row++)
+    for (const struct state_row *row = state_rows(); row->pattern; row++)
         assert_true(row->list || row->is_unlisted || g_str_has_prefix(row->pattern, "views/") ||
                     strstr(text, row->pattern));
 }
 
 static void each_table_has_a_view_with_the_same_needs(void **state)
 {
-    for (const struct state_row *table = state_rows; table < state_rows + n_state_rows; table++) {
+    for (const struct state_row *table = state_rows(); table->pattern; table++) {
         if (!g_str_has_prefix(table->pattern, "tables/"))
             continue;
         g_autofree char *pattern = g_strconcat("views", strchr(table->pattern, '/'), NULL);
         int found = 0;
-        for (const struct state_row *view = state_rows; view < state_rows + n_state_rows; view++)
+        for (const struct state_row *view = state_rows(); view->pattern; view++)
             found += strcmp(view->pattern, pattern) == 0 && view->needs == table->needs &&
                      view->scope == table->scope && view->reads_all == table->reads_all;
         assert_int_equal(found, 1);
