@@ -4,7 +4,7 @@
  *
  * Confluent Cloud refuses some reads to everybody, with the error for a missing permission. The cluster also tells
  * which operations the user may perform. If those include the one that the request needs, the service does not offer
- * it.
+ * it. To callers, such a request then looks like one that the broker lacks.
  */
 #include "controller/client/request.h"
 

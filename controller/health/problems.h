@@ -1,6 +1,7 @@
 #pragma once
 /*
  * Turns a snapshot into problems. `tables/problems`, the `status` files and --status only filter and render them. Pure.
+ * check/ has rules of its own, because it must read broken znodes.
  *
  *   snapshot.h  what has been read from the cluster
  *   rules.c     the table of rules; *_rules.c have their functions

@@ -9,6 +9,8 @@
  *   run_child.h      the command
  *   run_report.h     what the user is told at the start and at the end
  *   run_undo.h       the undo script
+ *   run_moves.h      the moves that are unfinished at the end
+ *   run_saved.h      the files that are kept after the run
  *
  * With -i, a third process asks at the terminal for the daemon (fs/base/terminal.h).
  */

@@ -1,6 +1,7 @@
 #pragma once
 /* What the `status` files and the views share. They never fail for something unknown, and add nothing to
- * `.state/errors`. They give the reason in their own text instead. */
+ * `.state/errors`. They give the reason in their own text instead. They have no readers of their own: a view renders
+ * its table's text, and `status` uses the readers of the tables and lists. */
 #include "controller/state/files.h"
 #include "controller/state/layout.h"
 

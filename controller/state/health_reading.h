@@ -1,5 +1,7 @@
 #pragma once
-/* Reads the snapshot that health/ judges. Nothing here fails the query: what cannot be read becomes a gap. */
+/* Reads the snapshot that health/ judges. Nothing here fails the query: what cannot be read becomes a gap.
+ * Responses come from slightly different times, so a change in between can look like a problem. A replica that is out
+ * of sync, a commit before the start of its log, and a missing directory are therefore confirmed first. */
 #include "controller/health/snapshot.h"
 #include "controller/state/for_people.h"
 

@@ -2,6 +2,9 @@
 /*
  * The content of a computed file of `.state`, which a stat needs for its size and the read after it may reuse.
  *
+ * The content is computed in GETATTR, because LOOKUP would hold the directory's lock meanwhile. LOOKUP returns the size
+ * only if the content has already been read for a glob.
+ *
  * Each lookup of such a file creates a new snapshot, in an inode that nobody else uses. So the size and the pages that
  * the kernel caches belong to one caller. An fstat, which names no handle, therefore shows the size of what that caller
  * reads. Any thread may call these functions.

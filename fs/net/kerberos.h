@@ -1,6 +1,7 @@
 #pragma once
 /*
- * Kerberos logins, and the client's side of SASL GSSAPI (RFC 4752) without a security layer.
+ * Kerberos logins, and the client's side of SASL GSSAPI (RFC 4752) without a security layer. The SASL steps are done
+ * here around MIT's GSSAPI, because the plugin of libsasl2 may be built on Heimdal.
  *
  * Each login has its own tickets, in memory. The caller's ticket cache is at most read, and the environment is not
  * changed, so ZooKeeper and the brokers can get different principals. The principal of the first login stays.

@@ -7,6 +7,8 @@
  *      warning of the controller, belongs to the last change for five seconds.
  *   2. The terminal of --run.
  *
+ * /proc/PID/fd/2 names the terminal only while the caller waits, so a handle remembers its last writer's for the close.
+ *
  * Any thread may call these functions. Each accepts NULL for the notices, and then does nothing.
  */
 #include "fs/base/requester.h"

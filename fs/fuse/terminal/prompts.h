@@ -3,6 +3,9 @@
  * Edits that wait for an answer at the terminal (PLAN_ASK). A thread of its own asks, so no other work waits for the
  * person. The edits take turns: the next question comes when the last edit that got a yes has ended.
  *
+ * A prompt of -i is a confirmation whose caller still waits. The write is not in `.state/held`, so nothing else can
+ * confirm or replace it. The daemon has no terminal, so another process shows the prompt (fs/base/terminal.h).
+ *
  * While an edit waits, it holds no generation, so `settled` does not wait for it. But the kernel keeps the locks of its
  * request, and the notifier has to go around those (notify.h).
  */
