@@ -206,4 +206,4 @@ bool admin_refuse_cordoned(const struct admin *a, const GArray *entries, struct 
 
 /* Checks the log_dirs of a reassignment plan that is otherwise valid. Returns NULL if they would move no replica
  * between log dirs. Otherwise it returns the reason to refuse them, which the caller frees. It blocks. */
-char *admin_why_log_dirs_matter(const struct admin *a, const cJSON *plan);
+char *admin_why_log_dirs_change(const struct admin *a, const cJSON *plan);

@@ -48,7 +48,7 @@ static void refuse_if_has_replicas_or_moves(const struct admin *a, int32_t broke
 {
     g_autoptr(GHashTable) moving = text_set_new(), assigned = text_set_new();
     g_autoptr(Bytes) listing = lookup_data(a->mirror, REASSIGN_PARTITIONS);
-    g_autoptr(GArray) running = reassignment_entries(listing), waiting = mover_unbegun(a->mover);
+    g_autoptr(GArray) running = reassignment_entries(listing), waiting = mover_queued_moves(a->mover);
     add_moving_partitions(running, broker, moving);
     add_moving_partitions(waiting, broker, moving);
     if (!add_assigned_partitions(a, broker, assigned, plan))
@@ -69,7 +69,7 @@ static void refuse_if_topics_are_hidden(struct query *q, struct unregistration *
     if (q->failure.err == EACCES)
         plan_refuse(plan, EBUSY, STAYS "%s", op->broker, query_take_failure(q).why);
     else
-        query_refuses(q, plan);
+        refuse_if_query_failed(q, plan);
 }
 
 static void prepare(const struct admin *a, void *state, struct plan *plan)

@@ -29,14 +29,14 @@ static void run_review_steps(const struct admin *a, const struct operation *type
 {
     a->write->review->operations++;
     type->review(a, op, plan);
-    if (plan->type != PLAN_REFUSE && review_needs_rehearsal(a->write->review))
+    if (plan->type != PLAN_REFUSE && review_is_about_to_hold(a->write->review))
         run_step(way->foresee, a, op, plan);
     /* A refusal, even by a later operation, overwrites the warnings in plan->reason, so the review keeps a copy. */
     if (plan->type != PLAN_REFUSE)
         review_keep_warnings(a->write->review, plan->reason);
     if (plan->type != PLAN_TXN || !(plan->carried_out || way->acts_at_once))
         return;
-    if (review_needs_rehearsal(a->write->review))
+    if (review_is_about_to_hold(a->write->review))
         run_step(way->rehearse, a, op, plan);
     if (review_holds(a->write->review, plan->type == PLAN_REFUSE))
         plan_refuse_with(plan, EPERM, NULL);
@@ -110,7 +110,7 @@ void admin_run(const struct admin *a, const struct operation *type, void *op, st
     run_steps(&writing, type, op, plan);
 }
 
-bool query_refuses(struct query *q, struct plan *plan)
+bool refuse_if_query_failed(struct query *q, struct plan *plan)
 {
     struct failure failure = query_take_failure(q);
     if (failure.err != 0)

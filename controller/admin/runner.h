@@ -37,7 +37,7 @@ struct operation {
 void admin_run(const struct admin *a, const struct operation *type, void *op, struct plan *plan);
 
 /* If the query has failed, moves the failure into the plan as a refusal, and returns true. */
-bool query_refuses(struct query *q, struct plan *plan);
+bool refuse_if_query_failed(struct query *q, struct plan *plan);
 
 /* Merges `more` into `plan`, which must be a PLAN_TXN, and clears `more`. A refusal in `more` refuses `plan` too. */
 void admin_merge_plans(struct plan *plan, struct plan *more);

@@ -215,7 +215,7 @@ bool targets_resolve(const struct admin *a, const position_list *positions, cons
     if (positions->n == 0)
         return true;
     if (!expand_positions(q, positions, group, &v, ret))
-        return !query_refuses(q, plan);
+        return !refuse_if_query_failed(q, plan);
     if (!reread_topics(a, ret, plan))
         return false;
     read_offsets(q, &v, ret);
@@ -227,7 +227,7 @@ bool targets_resolve(const struct admin *a, const position_list *positions, cons
             resolve_offset(
                     q, t, topic_partition_info(inventory_topic(&v, t->topic), t->partition), group != NULL, unread);
     warn_of_guesses(q, ret, plan);
-    return !query_refuses(q, plan);
+    return !refuse_if_query_failed(q, plan);
 }
 
 void targets_reread_starts(struct query *q, target_list *targets)

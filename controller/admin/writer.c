@@ -156,7 +156,7 @@ void writer_send(
     }
 }
 
-bool writer_meets_deletion(const struct admin *a, const struct result *result)
+bool writer_suspects_deletion(const struct admin *a, const struct result *result)
 {
     if (result->code != KERR_TOPIC_ALREADY_EXISTS || !result->topic)
         return false;
@@ -170,7 +170,7 @@ bool writer_outwait_deletion(const struct admin *a, const Request *r)
         return false;
     g_autoptr(GArray) results = request_results(r);
     for (guint i = 0; i < results->len; i++) {
-        if (writer_meets_deletion(a, &g_array_index(results, struct result, i))) {
+        if (writer_suspects_deletion(a, &g_array_index(results, struct result, i))) {
             a->write->deletion_pauses++;
             g_usleep(PAUSE_US);
             return true;

@@ -50,8 +50,8 @@ void writer_judge_validation(
 
 /* In ZooKeeper mode, a deleted topic leaves Metadata before its name is free, and no request shows when it is free.
  * Returns whether this may be why a topic of CreateTopics was refused. */
-bool writer_meets_deletion(const struct admin *a, const struct result *result);
-/* If writer_meets_deletion() is true for a topic of the response, this sleeps and returns true, so that the caller
+bool writer_suspects_deletion(const struct admin *a, const struct result *result);
+/* If writer_suspects_deletion() is true for a topic of the response, this sleeps and returns true, so that the caller
  * tries again. One write sleeps for three seconds at most. */
 bool writer_outwait_deletion(const struct admin *a, const Request *r);
 /* Like request_end_call(), for a validation. It repeats the request while writer_outwait_deletion() says so. */

@@ -156,7 +156,7 @@ bool plan_reassignment(
 {
     const struct admin *a = &actions->admin;
     warn_of_unknown_field(doc, ret);
-    g_autofree char *why = admin_why_log_dirs_matter(a, doc);
+    g_autofree char *why = admin_why_log_dirs_change(a, doc);
     if (why) {
         g_autofree char *bootstrap = lookup_bootstrap_option(a->mirror);
         plan_warn(ret,

@@ -163,7 +163,7 @@ static int apply(struct command_state *s, struct changes *changes, GHashTable *c
     if (manual > 0)
         run_say("manual differences, which --diff lists and --apply leaves: %u", manual);
     if (g_hash_table_size(by_id) == 0 &&
-            (!s->expected || expected_are_made(s->expected, &s->repository, &changes->cluster, current)))
+            (!s->expected || expected_are_applied(s->expected, &s->repository, &changes->cluster, current)))
         return REPOSITORY_EQUAL;
     if (!are_expected(s, changes->differences))
         return REPOSITORY_DIFFERS;

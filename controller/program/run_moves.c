@@ -102,7 +102,7 @@ bool run_moves_report(const struct app *a, const char *command, char **ret_plan)
     struct mover *mover = kafka_policy_admin(cluster_policy(a->cluster))->mover;
     g_autoptr(GString) report = g_string_new(NULL);
     g_autofree char *why = NULL;
-    g_autoptr(GArray) moves = mover_still_running(mover, &why), dropped = mover_unbegun(mover);
+    g_autoptr(GArray) moves = mover_still_running(mover, &why), dropped = mover_queued_moves(mover);
     const struct reconciler *state = mover_state(mover);
     g_autoptr(GPtrArray) removals = throttle_ledger_leftovers(state->ledger);
     g_autofree char *list = reassignment_names(dropped);

@@ -58,7 +58,7 @@ void run_greet(const struct app *a)
 static void report_held_event(enum held_event event, const struct held_write *w)
 {
     const char *text = w->review.text->str, *end = strstr(text, "; ");
-    g_autofree char *file = held_file(&w->request),
+    g_autofree char *file = held_request_file(&w->request),
                     *effect = g_strndup(text, end ? (size_t)(end - text) : strlen(text));
     if (event == HELD_APPLIED)
         run_say("applied %s %s: %s", w->id, file, effect);

@@ -15,7 +15,7 @@
 static bool is_ignored(const struct comparison_scope *s, const char *path)
 {
     g_autofree char *label = definition_label(path);
-    return ignored_paths_have(s->repository->ignored, label);
+    return ignored_paths_match(s->repository->ignored, label);
 }
 
 /* Returns whether any definition below the znode `top` is compared or saved. */

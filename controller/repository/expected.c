@@ -48,7 +48,7 @@ GPtrArray *expected_mismatches(const GPtrArray *expected, const GPtrArray *diffe
     return lines;
 }
 
-bool expected_are_made(const GPtrArray *expected, const struct repository *r, const struct cluster_identity *cluster,
+bool expected_are_applied(const GPtrArray *expected, const struct repository *r, const struct cluster_identity *cluster,
         GHashTable *current)
 {
     g_autoptr(GHashTable) by_label = g_hash_table_new(g_str_hash, g_str_equal);
@@ -58,7 +58,7 @@ bool expected_are_made(const GPtrArray *expected, const struct repository *r, co
     for (guint i = 0; i < expected->len; i++) {
         char **fields = expected->pdata[i];
         const struct definition *d = g_hash_table_lookup(by_label, fields[LABEL]);
-        bool is_known = d || (r->has_access && !ignored_paths_have(r->ignored, fields[LABEL]));
+        bool is_known = d || (r->has_access && !ignored_paths_match(r->ignored, fields[LABEL]));
         if (!is_known || !difference_leads_to(cluster, fields[ID], fields[LABEL], d))
             return false;
     }

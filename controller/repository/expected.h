@@ -8,5 +8,5 @@ GPtrArray *expected_parse(const char *file, const char *text, struct complaints 
 /* Returns a line (char *) for each change that only one side has, or that has become risky. */
 GPtrArray *expected_mismatches(const GPtrArray *expected, const GPtrArray *differences);
 /* Returns whether `current` has the result of each expected change, as when a pipeline is repeated. */
-bool expected_are_made(const GPtrArray *expected, const struct repository *r, const struct cluster_identity *cluster,
+bool expected_are_applied(const GPtrArray *expected, const struct repository *r, const struct cluster_identity *cluster,
         GHashTable *current);

@@ -25,7 +25,7 @@ static bool may_match_below(const char *pattern, const char *directory)
     return strncmp(text, prefix, MIN(literal, strlen(prefix))) == 0;
 }
 
-bool ignored_paths_have(const GPtrArray *patterns, const char *label)
+bool ignored_paths_match(const GPtrArray *patterns, const char *label)
 {
     for (guint i = patterns->len; i-- > 0;)
         if (matches(patterns->pdata[i], label))

@@ -7,6 +7,6 @@
 
 /* Returns the patterns (char *). `file` names the text in complaints. */
 GPtrArray *ignored_paths_parse(const char *file, const char *text, struct complaints *c);
-bool ignored_paths_have(const GPtrArray *patterns, const char *label);
+bool ignored_paths_match(const GPtrArray *patterns, const char *label);
 /* Returns true only if every possible label below this directory is ignored. */
 bool ignored_paths_have_all(const GPtrArray *patterns, const char *directory);

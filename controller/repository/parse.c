@@ -200,7 +200,7 @@ GHashTable *repository_parse(const struct repository *r, struct mirror *tree, st
     g_autoptr(GPtrArray) paths = text_sorted_keys(definitions);
     for (guint i = 0; i < paths->len; i++) {
         const struct definition *d = g_hash_table_lookup(definitions, paths->pdata[i]);
-        if (ignored_paths_have(r->ignored, d->label))
+        if (ignored_paths_match(r->ignored, d->label))
             complain(c, d->origin, IGNORE_FILE " ignores this path: remove it, or take it back with a line !PATH");
     }
     return definitions;

@@ -135,7 +135,7 @@ static void run_step(const struct preview *p, operation_step *step, struct topic
     if (!step || part->err != 0)
         return;
     step(p->admin, part->change.state, &plan);
-    topic_part_take_verdict(&part->change, &plan);
+    topic_part_copy_refusal(&part->change, &plan);
     if (part->err == 0)
         review_keep_warnings(r, plan.reason);
 }
@@ -174,7 +174,7 @@ static void validate_parts(const struct preview *p, struct plan *plan)
     p->changes->default_factor = b.default_factor = topic_batch_default_factor(p->admin, &b, plan);
     while (b.waiting.length > 0 && plan->type == PLAN_TXN) {
         g_usleep((gulong)changes_announce_wait(p->changes) * 1000);
-        topic_batch_validate_next(p->admin, &b, topic_part_take_verdict, plan);
+        topic_batch_validate_next(p->admin, &b, topic_part_copy_refusal, plan);
         p->changes->throttled_ms = p->admin->write->throttled_ms;
     }
 }

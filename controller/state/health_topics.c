@@ -304,7 +304,7 @@ static void read_from_tree(struct health_reading *r, const GArray *unbegun)
 /* The waiting moves are read first, or one could begin unseen between the two readings. */
 void read_topics_for_health(struct health_reading *r)
 {
-    g_autoptr(GArray) unbegun = mover_unbegun(r->file->state->config.admin->mover);
+    g_autoptr(GArray) unbegun = mover_queued_moves(r->file->state->config.admin->mover);
     r->from_brokers = partitions_need_brokers(r->file);
     if (r->from_brokers) {
         read_from_brokers(r);

@@ -127,7 +127,8 @@ static void append_moves(
 /* The lag that a new replica reports can be 0 long before it has caught up, so progress is told in bytes. */
 void read_moves_table(struct state_file *f)
 {
-    g_autoptr(GArray) unbegun = mover_unbegun(f->state->config.admin->mover); /* first, or one could begin unseen */
+    g_autoptr(GArray) unbegun =
+            mover_queued_moves(f->state->config.admin->mover); /* first, or one could begin unseen */
     struct inventory v;
     if (!f->query->reader->topics(f->query, &v, NULL))
         return;

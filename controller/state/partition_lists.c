@@ -194,7 +194,8 @@ static void add_unbegun(GString *list, const GArray *unbegun)
 /* The waiting moves are read first, or one could begin unseen between the two readings. */
 void read_partition_list(struct state_file *f)
 {
-    g_autoptr(GArray) unbegun = mover_unbegun(f->variant == LIST_REASSIGNING ? f->state->config.admin->mover : NULL);
+    g_autoptr(GArray) unbegun =
+            mover_queued_moves(f->variant == LIST_REASSIGNING ? f->state->config.admin->mover : NULL);
     if (depends_on_isr(f) && !check_tells_isr(f->query))
         return;
     if (partitions_need_brokers(f))

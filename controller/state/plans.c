@@ -28,7 +28,7 @@ static void deliver(struct state_file *f, struct draft *d, bool election)
 static int read_facts(struct state_file *f, struct plan_needs needs, struct draft *d)
 {
     struct mover *mover = f->state->config.admin->mover;
-    g_autoptr(GArray) waiting = mover_unbegun(mover);
+    g_autoptr(GArray) waiting = mover_queued_moves(mover);
     g_autofree char *list = reassignment_names(waiting);
     if (waiting->len > 0)
         return explain(EBUSY, &d->why,

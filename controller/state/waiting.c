@@ -23,7 +23,7 @@ static const char *describe_moves(struct state_file *f)
 {
     struct query *q = f->query;
     struct mover *mover = f->state->config.admin->mover;
-    g_autoptr(GArray) unbegun = mover_unbegun(mover), moves = throttle_running_moves(q->tree, q->kind.polled);
+    g_autoptr(GArray) unbegun = mover_queued_moves(mover), moves = throttle_running_moves(q->tree, q->kind.polled);
     if (!q->reader || (unbegun->len == 0 && !has_own_move(mover, moves)))
         return NULL;
     for (guint i = 0; i < unbegun->len; i++) {

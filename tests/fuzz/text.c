@@ -76,7 +76,7 @@ static void repository_files(const char *text)
     g_autoptr(GArray) topics = topics_parse(text, &why);
     g_autoptr(GPtrArray) patterns = ignored_paths_parse("file", text, &c);
     FUZZ_CHECK(topics || why);
-    FUZZ_CHECK(!ignored_paths_have_all(patterns, "config/ips") || ignored_paths_have(patterns, "config/ips/a"));
+    FUZZ_CHECK(!ignored_paths_have_all(patterns, "config/ips") || ignored_paths_match(patterns, "config/ips/a"));
     g_ptr_array_unref(expected_parse("file", text, &c));
 }
 

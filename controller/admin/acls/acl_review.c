@@ -86,7 +86,8 @@ static char *entry_text(const struct acl *acl, const char *verb)
 
 /* Adds the entries of `side` to the review, and returns how many of them `other` lacks. Each entry is bound separately,
  * because brokers list entries in any order. */
-static guint tell_entries(struct review *review, const char *path, const GArray *side, const GArray *other, bool is_old)
+static guint describe_entries(
+        struct review *review, const char *path, const GArray *side, const GArray *other, bool is_old)
 {
     guint changed = 0;
     for (guint i = 0; i < side->len; i++) {
@@ -141,7 +142,7 @@ static char *operations_lost(const GArray *before, const GArray *after)
 
 /* Shows the resulting entries. The writing program may have stopped at the line that was held, before a later line that
  * would have replaced a removed entry. */
-static void tell_result(struct review *review, const GArray *before, const GArray *after)
+static void describe_result(struct review *review, const GArray *before, const GArray *after)
 {
     g_autoptr(GPtrArray) lines = g_ptr_array_new_with_free_func(g_free);
     for (guint i = 0; i < after->len; i++)
@@ -164,8 +165,8 @@ void acl_review(const struct admin *a, const struct acl_resource *r, const GArra
     g_autofree char *path = acl_path(r), *term = g_strconcat("the number of entries in ", path + 1, NULL);
     review_claim(a->write->review, path, NULL);
     review_bind(a->write->review, term, "%u", before->len);
-    guint removed = tell_entries(a->write->review, path, before, after, /* is_old= */ true);
-    guint added = tell_entries(a->write->review, path, after, before, /* is_old= */ false);
+    guint removed = describe_entries(a->write->review, path, before, after, /* is_old= */ true);
+    guint added = describe_entries(a->write->review, path, after, before, /* is_old= */ false);
     if (removed + added > 2)
         review_lead(a->write->review, "removes %u and adds %u entries", removed, added);
     if (before->len == 0 && after->len > 0 && may_lock_out(a, r, after)) {
@@ -174,5 +175,5 @@ void acl_review(const struct admin *a, const struct acl_resource *r, const GArra
                 " is true, which it may be");
         review_bind(a->write->review, "whether it locks other users out", "it may");
     }
-    tell_result(a->write->review, before, after);
+    describe_result(a->write->review, before, after);
 }

@@ -3,8 +3,8 @@
 #include <string.h>
 #include "controller/admin/configs/config_words.h"
 #include "controller/admin/configs/configs.h"
-#include "controller/admin/confirm/held_writes.h"
 #include "controller/admin/configs/effective.h"
+#include "controller/admin/confirm/held_writes.h"
 #include "controller/config/java_text.h"
 #include "controller/kafka/lookup.h"
 #include "controller/readers/fields.h"
@@ -173,8 +173,8 @@ static bool is_being_deleted(struct mirror *m, const char *topic)
 }
 
 /* Adds each value that gets worse to the review once, with the topics that it affects. For a topic's config, it removes
- * these keys from `j->changed`, so that tell_keys() does not repeat them. */
-static void tell_worse_values(struct judgement *j)
+ * these keys from `j->changed`, so that describe_keys() does not repeat them. */
+static void describe_worse_values(struct judgement *j)
 {
     bool of_topic = j->update->entity.kind == ENTITY_TOPIC;
     g_autoptr(GHashTable) topics = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, free_text);
@@ -229,7 +229,7 @@ static char *expiry_period_text(const struct usage *u)
 }
 
 /* Says when the last message expires, because the count of expiring messages covers only the next minutes. */
-static void tell_last_expiry(const struct judgement *j)
+static void describe_last_expiry(const struct judgement *j)
 {
     int64_t now_ms = wall_time_ms(), last_ms = -1;
     bool is_known = true;
@@ -256,7 +256,7 @@ static void tell_last_expiry(const struct judgement *j)
 }
 
 /* Names the groups of the topics that have messages, and of the empty ones whose next messages would expire. */
-static void tell_groups(const struct judgement *j)
+static void describe_affected_groups(const struct judgement *j)
 {
     struct review *r = j->admin->write->review;
     g_autoptr(GHashTable) readers = g_hash_table_new(g_str_hash, g_str_equal);
@@ -289,7 +289,7 @@ static void tell_groups(const struct judgement *j)
         review_result(r, "%s", read_by);
 }
 
-static void tell_messages(const struct judgement *j)
+static void describe_messages(const struct judgement *j)
 {
     struct review *r = j->admin->write->review;
     int64_t messages = 0, expiring = 0;
@@ -320,8 +320,8 @@ static void tell_messages(const struct judgement *j)
     r->is_risky |= compacts;
     if (compacts)
         review_result(r, "producers that send no key will fail");
-    tell_last_expiry(j);
-    tell_groups(j);
+    describe_last_expiry(j);
+    describe_affected_groups(j);
     if (ages_unknown)
         review_change(r, CLONE_TIMES ", so the real cluster may count fewer");
     if (any && effective_unknown(j->effective)) {
@@ -345,14 +345,14 @@ static char *value_text(const struct judgement *j, const char *key, const char *
     return inherited ? config_value_words(key, inherited, /* is_default= */ true) : g_strdup("unset");
 }
 
-static void tell_change(const struct judgement *j, const char *key, const char *old, const char *value)
+static void describe_change(const struct judgement *j, const char *key, const char *old, const char *value)
 {
     g_autofree char *name = text_without_secret(key), *now = value_text(j, key, old), *then = value_text(j, key, value);
     review_change(j->admin->write->review, "%s %s -> %s", name, now, then);
 }
 
 /* Replacing or removing a secret counts as a loss, because neither the record nor the undo script has the old value. */
-static void tell_keys(const struct judgement *j)
+static void describe_keys(const struct judgement *j)
 {
     const struct config_entity *e = &j->update->entity;
     struct review *r = j->admin->write->review;
@@ -360,7 +360,7 @@ static void tell_keys(const struct judgement *j)
         const char *key = j->changed->pdata[i];
         const char *old = g_hash_table_lookup(j->update->before, key), *value = g_hash_table_lookup(j->after, key);
         if (!protected_is_secret(e, key))
-            tell_change(j, key, old, value);
+            describe_change(j, key, old, value);
         else if (!old)
             review_change(r, "sets the secret %s", text_clip(key));
         else
@@ -403,13 +403,13 @@ static void review_changes(const struct admin *a, const struct entity_update *u,
     struct judgement j = begin_judgement(a, u, after);
     usage_read_for_review(a, &j.usage);
     if (u->entity.kind == ENTITY_TOPIC) {
-        tell_worse_values(&j);
-        tell_keys(&j);
-        tell_messages(&j);
+        describe_worse_values(&j);
+        describe_keys(&j);
+        describe_messages(&j);
     } else { /* The totals come before the topics, which can be thousands. */
-        tell_keys(&j);
-        tell_messages(&j);
-        tell_worse_values(&j);
+        describe_keys(&j);
+        describe_messages(&j);
+        describe_worse_values(&j);
     }
     if (j.usage.hidden) {
         review_loss(a->write->review, "other topics may lose messages too: %s", j.usage.hidden);
@@ -463,7 +463,7 @@ static bool is_held_without_removals(const struct admin *a, const struct entity_
 
 /* Shows the resulting keys. The writing program may have stopped at the line that was held, and `>` removes the keys
  * that were not written. */
-static void tell_result(const struct entity_update *u, struct review *r)
+static void describe_result(const struct entity_update *u, struct review *r)
 {
     g_autoptr(GPtrArray) keys = text_sorted_keys(u->after);
     g_autoptr(GString) text = g_string_new(NULL);
@@ -521,5 +521,5 @@ void config_review(const struct admin *a, void *state, struct plan *plan)
     a->write->review->always_asks |= has_wide_effect(&u->entity);
     bool may_be_cut = op->scope == SCOPE_KEYS ? op->edits->len > 1 : op->scope != SCOPE_NODE;
     if (may_be_cut && !u->is_part)
-        tell_result(u, a->write->review);
+        describe_result(u, a->write->review);
 }

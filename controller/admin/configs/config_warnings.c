@@ -1,8 +1,8 @@
 #include "controller/admin/configs/config_warnings.h"
 
 #include <string.h>
-#include "controller/admin/last_reads.h"
 #include "controller/admin/configs/protected_keys.h"
+#include "controller/admin/last_reads.h"
 #include "controller/kafka/lookup.h"
 #include "controller/moves/throttle_ledger.h"
 #include "fs/base/text.h"

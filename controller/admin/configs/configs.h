@@ -25,7 +25,7 @@ operation_step config_prepare, config_guard, config_check_for_znodes, config_put
 extern const struct operation config_alteration;
 /* These two are for a caller that sends the request itself. The first calls last_reads_begin_write(). The second
  * returns whether the tree shows the write, except for the keys that it adds to `unshown` (unshown_keys.h). */
-operation_step config_announce;
+operation_step config_begin_write;
 bool config_is_shown(const struct admin *a, const struct entity_update *u, GHashTable *unshown, struct plan *plan);
 
 /* ---- config_review.c ---- */

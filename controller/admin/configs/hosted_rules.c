@@ -116,7 +116,7 @@ int hosted_rules_check(const struct admin *a, const struct entity_update *u, con
     return u->entity.kind == ENTITY_TOPIC ? check_topic(a, u, asked, ret_why) : check_quotas(u, ret_why);
 }
 
-void hosted_rules_foresee(const struct admin *a, const struct entity_update *u, struct plan *plan)
+void hosted_rules_add_warnings(const struct admin *a, const struct entity_update *u, struct plan *plan)
 {
     static const char protocol_key[] = "inter.broker.protocol.version";
     if (!admin_kind(a).hosted_brokers || u->entity.kind != ENTITY_TOPIC)

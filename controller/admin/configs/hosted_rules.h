@@ -8,4 +8,4 @@
  * is not refused. */
 int hosted_rules_check(const struct admin *a, const struct entity_update *u, const int32_t *asked, char **ret_why);
 /* Adds the warnings that hosted brokers give when they apply the config. */
-void hosted_rules_foresee(const struct admin *a, const struct entity_update *u, struct plan *plan);
+void hosted_rules_add_warnings(const struct admin *a, const struct entity_update *u, struct plan *plan);

@@ -3,14 +3,14 @@
 #include "controller/admin/configs/config_warnings.h"
 #include "controller/admin/configs/configs.h"
 #include "controller/admin/configs/hosted_rules.h"
-#include "controller/admin/topics/inherited_config.h"
-#include "controller/admin/last_reads.h"
 #include "controller/admin/configs/min_isr.h"
-#include "controller/admin/topics/missing_topic.h"
 #include "controller/admin/configs/protected_keys.h"
-#include "controller/admin/record.h"
 #include "controller/admin/configs/stopped_clients.h"
 #include "controller/admin/configs/unshown_keys.h"
+#include "controller/admin/last_reads.h"
+#include "controller/admin/record.h"
+#include "controller/admin/topics/inherited_config.h"
+#include "controller/admin/topics/missing_topic.h"
 #include "controller/admin/writer.h"
 #include "controller/config/dynamic_broker.h"
 #include "controller/config/nearest.h"
@@ -152,7 +152,7 @@ static void warn_of_effects(const struct admin *a, const struct entity_update *u
     config_warn_of_reverts(a, u, plan);
 }
 
-void config_announce(const struct admin *a, void *state, struct plan *plan)
+void config_begin_write(const struct admin *a, void *state, struct plan *plan)
 {
     const struct entity_update *u = state;
     last_reads_begin_write(a, &(struct file_write){u->path, u->before, u->after, u->op->scope == SCOPE_NODE}, plan);
@@ -344,7 +344,7 @@ static void foresee_for_znodes(const struct admin *a, void *state, struct plan *
     if (u->op->validate_only && a->guard)
         warn_of_unknown_unclean_default(a, u, plan);
     warn_of_missing_topic(a, u, plan);
-    hosted_rules_foresee(a, u, plan);
+    hosted_rules_add_warnings(a, u, plan);
 }
 
 void config_put_znode(const struct admin *a, void *state, struct plan *plan)
@@ -352,7 +352,7 @@ void config_put_znode(const struct admin *a, void *state, struct plan *plan)
     const struct entity_update *u = state;
     bool conditional = a->checks_writes || u->op->scope == SCOPE_KEYS || u->op->seen;
     plan->plan_again = conditional;
-    config_announce(a, state, plan);
+    config_begin_write(a, state, plan);
     inherited_config_note_write(a, u);
     if (!u->node.exists) {
         znode_create_parents(a->mirror, u->path, plan);
@@ -526,7 +526,7 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
 {
     const struct entity_update *u = state;
     g_autoptr(GPtrArray) keys = keys_to_send(u);
-    config_announce(a, state, plan);
+    config_begin_write(a, state, plan);
     send_non_scram_keys(a, u, /* apply= */ true, plan);
     for (guint i = 0; i < keys->len && plan->type == PLAN_TXN; i++)
         if (scram_mechanism(u, keys->pdata[i]))

@@ -161,7 +161,7 @@ static void warn_of_minimum(
             has_all ? ", or get fewer copies than they expect" : " until more replicas are in sync");
 }
 
-static void tell_shortfalls(const struct minimum_check *c, bool has_all, struct plan *plan)
+static void warn_of_shortfalls(const struct minimum_check *c, bool has_all, struct plan *plan)
 {
     g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
     int64_t minimum = 0;
@@ -203,8 +203,8 @@ static void check_minimum(const struct admin *a, const struct entity_update *u, 
         add_shortfalls(&c, topics->pdata[i]);
     if (!of_topic)
         drop_overridden(&c);
-    tell_shortfalls(&c, /* has_all= */ false, plan);
-    tell_shortfalls(&c, /* has_all= */ true, plan);
+    warn_of_shortfalls(&c, /* has_all= */ false, plan);
+    warn_of_shortfalls(&c, /* has_all= */ true, plan);
 }
 
 void warn_of_new_topic_minimum(

@@ -43,7 +43,7 @@ static void discard_overlapping(const struct admin *a, const struct review *revi
 /* Appended lines are reviewed as they arrive, and the mount cannot see whether the writer has more. So the text says
  * how many lines it covers, for the user to compare. A single line is mentioned only for an ACL file, where the next
  * line often replaces what this one removes. */
-static void tell_line_count(const struct request *request, struct review *review)
+static void describe_line_count(const struct request *request, struct review *review)
 {
     struct acl_resource resource;
     if (request->type != REQ_APPEND && !request->dry_run)
@@ -64,7 +64,7 @@ static char *finish_review(const struct admin *a, struct review *review)
 static void hold(const struct admin *a, const struct request *request, struct review *review, struct plan *ret)
 {
     review_tell_warnings(review);
-    tell_line_count(request, review);
+    describe_line_count(request, review);
     discard_overlapping(a, review, /* except_same= */ true);
     g_autofree char *text = finish_review(a, review);
     g_autoptr(HeldWrite) w = held_writes_add(a->held, request, review);
@@ -104,7 +104,7 @@ static void ask(const struct admin *a, const struct request *request, struct rev
         struct plan *ret)
 {
     discard_overlapping(a, review, /* except_same= */ false);
-    g_autofree char *file = held_file(request), *effect = finish_review(a, review);
+    g_autofree char *file = held_request_file(request), *effect = finish_review(a, review);
     GString *text = g_string_new(NULL);
     if (stale) {
         g_string_append(text, "kafkafs: not applied yet, because this has changed since the question: ");

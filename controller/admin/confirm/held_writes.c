@@ -28,7 +28,7 @@ void held_write_unref(struct held_write *w)
     g_atomic_rc_box_release_full(w, clear_write);
 }
 
-char *held_file(const struct request *request)
+char *held_request_file(const struct request *request)
 {
     const char *path = (request->new_path ? request->new_path : request->path) + 1;
     return request->context == CONTEXT_STATE ? g_strdup(path) : name_encode_path(path);
@@ -37,7 +37,7 @@ char *held_file(const struct request *request)
 char *held_write_line(struct held_writes *h, const struct held_write *w)
 {
     g_autoptr(GPtrArray) all = w->review.limits.role == LIMITS_USED ? held_writes_list(h) : NULL;
-    g_autofree char *file = held_file(&w->request), *text = limits_text(&w->review, all);
+    g_autofree char *file = held_request_file(&w->request), *text = limits_text(&w->review, all);
     g_autoptr(GString) shown = g_string_new(NULL);
     text_append_printable(shown, file, strlen(file));
     return g_strdup_printf("%s %s: %s", w->id, shown->str, text);

@@ -22,7 +22,7 @@ typedef struct held_write {
 void held_write_unref(struct held_write *w);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(HeldWrite, held_write_unref)
 /* Returns the file that the request changes, relative to the mount's root. The caller frees it. */
-char *held_file(const struct request *request);
+char *held_request_file(const struct request *request);
 /* Returns `ID FILE: TEXT`, without a newline. The caller frees it. */
 char *held_write_line(struct held_writes *h, const struct held_write *w);
 bool held_is_id(const char *text);

@@ -215,7 +215,7 @@ bool review_holds(struct review *r, bool refused)
     return r->stopped;
 }
 
-bool review_needs_rehearsal(const struct review *r)
+bool review_is_about_to_hold(const struct review *r)
 {
     return !r->confirmed && should_stop(r);
 }

@@ -99,7 +99,7 @@ bool review_is_preview(const struct review *r);
  * skipped. */
 bool review_holds(struct review *r, bool refused);
 /* Returns whether a new write is about to be held. The cluster should then validate it first. */
-bool review_needs_rehearsal(const struct review *r);
+bool review_is_about_to_hold(const struct review *r);
 /* Returns the name of a term that `other` lacks or has with other facts, or NULL if there is none. Of several, it
  * returns the first in byte order. */
 const char *review_new_term(const struct review *r, const struct review *other);

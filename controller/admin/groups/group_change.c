@@ -41,7 +41,7 @@ bool group_change_begin(struct group_change *c, const position_list *positions, 
     struct group *g = c->group = read_group(q, c->name, /* offsets= */ true);
     c->directory = query_format(q, ".state/groups/%s", c->name);
     if (!g)
-        return !query_refuses(q, plan);
+        return !refuse_if_query_failed(q, plan);
     const char *type = g->type == GROUP_SHARE ? "share" : g->type == GROUP_STREAMS ? "streams" : NULL;
     g_autofree char *members = text_shell_word(query_format(q, "%s/members", c->directory));
     const char *refusal = g->members.n > 0 ? why_members_prevent_change(c, positions) : NULL;

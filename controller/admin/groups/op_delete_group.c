@@ -32,7 +32,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     if (!targets_resolve(a, &positions, c->group, &c->targets, plan))
         return;
     d->may_hide = c->query->kind.remote_brokers && live_hides_topics(c->query);
-    query_refuses(c->query, plan);
+    refuse_if_query_failed(c->query, plan);
 }
 
 static void review(const struct admin *a, void *state, struct plan *plan)
@@ -104,6 +104,6 @@ void admin_delete_group(const struct admin *a, const char *group, struct plan *r
 void admin_create_group(const struct admin *a, const char *group, struct plan *ret)
 {
     add_new_group(a->write->query, group);
-    if (!query_refuses(a->write->query, ret))
+    if (!refuse_if_query_failed(a->write->query, ret))
         ret->type = PLAN_NOTHING;
 }

@@ -68,7 +68,7 @@ static bool parse(const struct admin *a, const struct setting *s, position_list 
     char *why = NULL;
     g_autofree char *own = NULL;
     bool is_export = request->selection != SELECTION_NONE || is_numeric_export(q, s->text, plan);
-    if (query_refuses(q, plan))
+    if (refuse_if_query_failed(q, plan))
         return false;
     if (!positions_select_group(s->text, s->change.name, is_export, &own, &why)) {
         plan_refuse_with(plan, EINVAL, why);
@@ -221,7 +221,7 @@ static bool await_coordinator(const struct admin *a, const struct group_change *
     c->group->coordinator = probe.coordinator;
     if (probe.offsets.n > 0)
         query_fail(q, EBUSY, "another client has just created group %s; try again", probe.name);
-    return !query_refuses(q, plan);
+    return !refuse_if_query_failed(q, plan);
 }
 
 static void add_commit(Request *r, const struct target *t)

@@ -97,7 +97,7 @@ static char *why_any_dir_may_change(struct query *q, const GArray *named_dirs)
     return why;
 }
 
-char *admin_why_log_dirs_matter(const struct admin *a, const cJSON *plan)
+char *admin_why_log_dirs_change(const struct admin *a, const cJSON *plan)
 {
     g_autoptr(GArray) named_dirs = g_array_new(FALSE, FALSE, sizeof(struct named_dir));
     for (const cJSON *entry = cJSON_GetObjectItemCaseSensitive(plan, "partitions")->child; entry; entry = entry->next) {

@@ -253,7 +253,7 @@ static void cancel_listing(const struct admin *a, const struct batch *b, struct 
 
 static void send_to_controller(const struct admin *a, const struct batch *b, struct plan *plan)
 {
-    mover_throttle(a, b->sent, plan);
+    mover_set_throttle(a, b->sent, plan);
     if (plan->type == PLAN_TXN)
         a->executor->reassign(a, b->sent, b->kind == BATCH_CANCEL, plan);
     b->write->in_doubt = plan->record->in_doubt;

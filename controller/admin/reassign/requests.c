@@ -216,7 +216,7 @@ void reassign_send_requests(const struct admin *a, void *state, struct plan *pla
     reassign_take_over(a, b, plan);
     b->is_sending = true;
     if (b->write)
-        mover_throttle(a, b->sent, plan);
+        mover_set_throttle(a, b->sent, plan);
     send_in_two_parts(a, cancels, sent, reassign_put_trials_first(a, b, sent), plan);
     if (plan->type == PLAN_REFUSE)
         report_cancels(a, cancels, plan);

@@ -28,7 +28,7 @@ static uint32_t lowest_replication_factor(const struct partition_assignment *p)
     return p->replicas->n - MAX(p->adding->n, p->removing->n);
 }
 
-static void tell_lower_factor(
+static void describe_lower_factor(
         const struct admin *a, struct batch *b, const struct move *m, uint32_t factor, struct item *item)
 {
     int64_t needed = reassign_min_in_sync(a, b, m->topic, /* lowers= */ true);
@@ -83,7 +83,7 @@ static void review_move(
     if (item.ends_move && !reassign_is_small(b))
         g_string_append(item.text, item.is_foreign ? " (ends another client's move)" : " (ends a running move)");
     if (item.lowers)
-        tell_lower_factor(a, b, m, target->n, &item);
+        describe_lower_factor(a, b, m, target->n, &item);
     if (risk)
         g_string_append_printf(item.text, "; %s", risk);
     g_array_append_val(items, item);
@@ -107,7 +107,7 @@ static int compare_ranks(const void *a, const void *b)
     return (int)((const struct item *)a)->rank - (int)((const struct item *)b)->rank;
 }
 
-static void tell_totals(const struct admin *a, const struct batch *b, const GArray *items)
+static void describe_totals(const struct admin *a, const struct batch *b, const GArray *items)
 {
     guint lowered = 0, at_risk = 0;
     for (guint i = 0; i < items->len; i++) {
@@ -128,7 +128,7 @@ static void tell_totals(const struct admin *a, const struct batch *b, const GArr
         review_lead(a->write->review, "%s", text->str);
 }
 
-static void tell_partitions(struct review *r, const GArray *items)
+static void describe_partitions(struct review *r, const GArray *items)
 {
     guint foreign = 0;
     for (guint i = 0; i < items->len; i++) {
@@ -149,7 +149,7 @@ static void tell_partitions(struct review *r, const GArray *items)
         review_result(r, "and %u more", rest);
 }
 
-static void tell_ended_moves(struct review *r, const GArray *items)
+static void describe_ended_moves(struct review *r, const GArray *items)
 {
     g_autoptr(GPtrArray) names = g_ptr_array_new();
     for (guint i = 0; i < items->len; i++)
@@ -166,9 +166,9 @@ void reassign_review(const struct admin *a, void *state, struct plan *plan)
     struct review *r = a->write->review;
     g_autoptr(GArray) items = review_moves(a, b);
     g_array_sort(items, compare_ranks);
-    tell_totals(a, b, items);
-    tell_partitions(r, items);
-    tell_ended_moves(r, items);
+    describe_totals(a, b, items);
+    describe_partitions(r, items);
+    describe_ended_moves(r, items);
     for (guint i = 0; i < items->len; i++)
         review_internal_topic(r, g_array_index(items, struct item, i).topic);
     b->names_left = REVIEW_MAX_PARTITIONS - MIN(items->len, REVIEW_MAX_PARTITIONS);

@@ -108,7 +108,7 @@ static void check_transfers(struct space_check *s, Space *space, bool has_waited
     const struct admin *a = s->admin;
     g_autoptr(Bytes) listing = lookup_data(a->mirror, REASSIGN_PARTITIONS);
     g_autoptr(GArray) listed = reassignment_entries(listing);
-    g_autoptr(GArray) waiting = mover_unbegun(has_waited ? NULL : a->mover);
+    g_autoptr(GArray) waiting = mover_queued_moves(has_waited ? NULL : a->mover);
     for (guint i = 0; i < waiting->len; i++) {
         const struct reassignment_entry *e = &g_array_index(waiting, struct reassignment_entry, i);
         reassignment_add(listed, e->topic, e->partition, e->replicas);

@@ -182,7 +182,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         return;
     }
     stage_lines(s, &lines);
-    if (query_refuses(s->query, plan))
+    if (refuse_if_query_failed(s->query, plan))
         return;
     WIRE_FOREACH (line, lines)
         if (line->has_more)

@@ -117,7 +117,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         q->reader->logs(q, &s->inventory);
     for (int32_t k = 0; k < lines.n && q->failure.err == 0; k++)
         select_log_dirs(s, brokers, &lines.items[k], plan);
-    if (query_refuses(q, plan))
+    if (refuse_if_query_failed(q, plan))
         return;
     AUTO_TREE_EDIT edit = tree_edit_begin(a->mirror, plan->txn);
     WIRE_FOREACH (b, s->inventory.brokers) {

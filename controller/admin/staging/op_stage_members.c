@@ -77,7 +77,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     const struct group *g = read_group(s->query, s->name, /* offsets= */ false);
     if (g)
         find_changes(s, g);
-    if (query_refuses(s->query, plan) || !g)
+    if (refuse_if_query_failed(s->query, plan) || !g)
         return;
     AUTO_TREE_EDIT edit = tree_edit_begin(a->mirror, plan->txn);
     if (s->lines.removes_all)

@@ -1,6 +1,6 @@
 /* Adding partitions to a topic. */
-#include "controller/admin/topics/bare_topics.h"
 #include "controller/admin/configs/effective.h"
+#include "controller/admin/topics/bare_topics.h"
 #include "controller/admin/topics/inherited_config.h"
 #include "controller/admin/topics/partition_limits.h"
 #include "controller/admin/topics/topic_readers.h"

@@ -2,8 +2,8 @@
  * here runs the same step of every part, so parts keep their guards, previews and undo steps, but share requests. */
 #include <string.h>
 #include "controller/admin/last_reads.h"
-#include "controller/admin/topics/partition_limits.h"
 #include "controller/admin/record.h"
+#include "controller/admin/topics/partition_limits.h"
 #include "controller/admin/topics/topic_parts.h"
 #include "controller/config/notifications.h"
 #include "fs/base/text.h"
@@ -63,7 +63,7 @@ static void run_part_step(
     swap_preview(a->write->review, p);
     step(a, p->change.state, &own);
     swap_preview(a->write->review, p);
-    topic_part_take_verdict(&p->change, &own);
+    topic_part_copy_refusal(&p->change, &own);
     if (p->err == 0 && own.reason)
         copy_warnings(a, d, p->change.topic, own.reason, plan);
     plan_take_completions(plan, &own);
@@ -254,7 +254,7 @@ static void check_for_requests(const struct admin *a, void *state, struct plan *
     AUTO_TOPIC_BATCH b = batch_of(d, TOPIC_GROW);
     d->default_factor = b.default_factor = topic_batch_default_factor(a, &b, plan);
     if (d->parts->len > 1)
-        topic_batch_validate(a, &b, topic_part_take_verdict, plan);
+        topic_batch_validate(a, &b, topic_part_copy_refusal, plan);
     explain_quota(a, d, plan);
     gather_refusals(d, plan);
 }
@@ -264,7 +264,7 @@ static void rehearse(const struct admin *a, void *state, struct plan *plan)
     const struct document *d = state;
     AUTO_TOPIC_BATCH b = batch_of(d, TOPIC_GROW);
     if (d->parts->len == 1)
-        topic_batch_validate(a, &b, topic_part_take_verdict, plan);
+        topic_batch_validate(a, &b, topic_part_copy_refusal, plan);
     gather_refusals(d, plan);
 }
 
@@ -274,7 +274,7 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
     AUTO_TOPIC_BATCH b = batch_of(d, TOPIC_GROW);
     FOREACH_PART (p, d)
         if (p->change.action == TOPIC_CONFIGURE)
-            run_part_step(config_announce, a, d, p, plan);
+            run_part_step(config_begin_write, a, d, p, plan);
     topic_batch_send(a, &b, plan);
     FOREACH_PART (p, d) {
         struct record outcome = {.applied = p->change.is_applied, .in_doubt = plan->record->in_doubt};

@@ -1,15 +1,15 @@
 /* Creating a topic, with its configuration. */
-#include "controller/admin/topics/bare_topics.h"
 #include "controller/admin/configs/config_words.h"
 #include "controller/admin/configs/configs.h"
 #include "controller/admin/configs/hosted_rules.h"
+#include "controller/admin/configs/stopped_clients.h"
+#include "controller/admin/configs/unshown_keys.h"
+#include "controller/admin/record.h"
+#include "controller/admin/topics/bare_topics.h"
 #include "controller/admin/topics/inherited_config.h"
 #include "controller/admin/topics/partition_limits.h"
-#include "controller/admin/record.h"
-#include "controller/admin/configs/stopped_clients.h"
 #include "controller/admin/topics/topics.h"
 #include "controller/admin/undo.h"
-#include "controller/admin/configs/unshown_keys.h"
 #include "controller/config/value.h"
 #include "controller/kafka/json.h"
 #include "controller/kafka/znode_edits.h"
@@ -145,8 +145,8 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     review_internal_topic(a->write->review, op->name);
     if (partitions > 0 && op->scope == SCOPE_KEYS)
         inherited_config_review(a, op->name);
-    if (op->config && review_needs_rehearsal(a->write->review))
-        hosted_rules_foresee(a, &c->config, plan);
+    if (op->config && review_is_about_to_hold(a->write->review))
+        hosted_rules_add_warnings(a, &c->config, plan);
 }
 
 static void undo(const struct admin *a, void *state, struct plan *plan)

@@ -1,7 +1,7 @@
 /* Creating many topics. Each topic goes through the steps of op_create_topic.c, but they share their requests. */
 #include <string.h>
-#include "controller/admin/topics/partition_limits.h"
 #include "controller/admin/record.h"
+#include "controller/admin/topics/partition_limits.h"
 #include "controller/admin/topics/topic_batch.h"
 #include "controller/admin/undo.h"
 

@@ -37,7 +37,7 @@ static bool parse(struct query *q, const char *text, position_list *ret, struct 
         else if (lookup_is_internal(p->topic))
             query_fail(q, EINVAL, "%s is one of Kafka's internal topics", p->topic);
     }
-    return !query_refuses(q, plan);
+    return !refuse_if_query_failed(q, plan);
 }
 
 static void prepare(const struct admin *a, void *state, struct plan *plan)
@@ -91,7 +91,7 @@ static void guard(const struct admin *a, void *state, struct plan *plan)
         WIRE_FOREACH (t, op->targets)
             if (g_hash_table_contains(topics, t->topic))
                 check_group_has_read(q, g, t);
-        if (query_refuses(q, plan))
+        if (refuse_if_query_failed(q, plan))
             return;
         check_topics_known(q, g);
         FOREACH_TOPIC_OF (of_topic, &op->targets)

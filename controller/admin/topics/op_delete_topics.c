@@ -1,7 +1,7 @@
 /* Deleting topics. */
+#include "controller/admin/record.h"
 #include "controller/admin/topics/awaited_deletions.h"
 #include "controller/admin/topics/missing_topic.h"
-#include "controller/admin/record.h"
 #include "controller/admin/undo.h"
 #include "controller/admin/writer.h"
 #include "controller/kafka/znode_edits.h"

@@ -1,6 +1,6 @@
 /* Electing the preferred leaders of partitions. The state is an array of struct reassignment_entry. */
-#include "controller/admin/topics/missing_topic.h"
 #include "controller/admin/record.h"
+#include "controller/admin/topics/missing_topic.h"
 #include "controller/admin/undo.h"
 #include "controller/admin/writer.h"
 #include "controller/kafka/znode_edits.h"

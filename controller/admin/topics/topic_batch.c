@@ -240,7 +240,7 @@ static void requeue_delayed(
     for (guint i = results->len; i-- > 0;) {
         const struct result *result = &g_array_index(results, struct result, i);
         if ((repeats_throttled && result->code == KERR_THROTTLING_QUOTA_EXCEEDED) ||
-                (repeats_deleted && writer_meets_deletion(a, result))) {
+                (repeats_deleted && writer_suspects_deletion(a, result))) {
             g_hash_table_add(delayed, (char *)result->topic);
             g_array_remove_index_fast(results, i);
         }

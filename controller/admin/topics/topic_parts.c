@@ -1,8 +1,8 @@
 #include "controller/admin/topics/topic_parts.h"
 
 #include <string.h>
-#include "controller/admin/topics/partition_limits.h"
 #include "controller/admin/reassign/mover/mover.h"
+#include "controller/admin/topics/partition_limits.h"
 #include "controller/moves/throttle_ledger.h"
 #include "controller/readers/settings.h"
 #include "controller/readers/topic_definition.h"
@@ -54,7 +54,7 @@ G_GNUC_PRINTF(4, 5) static void add_refused_part(struct comparison *c, const cha
     va_end(args);
 }
 
-void topic_part_take_verdict(struct topic_change *change, const struct plan *verdict)
+void topic_part_copy_refusal(struct topic_change *change, const struct plan *verdict)
 {
     struct topic_part *p = (struct topic_part *)change;
     if (verdict->type == PLAN_REFUSE)
@@ -72,7 +72,7 @@ static void add_creation(struct comparison *c, const struct create_topic *wanted
         plan_refuse(&verdict, EINVAL, "the topic does not exist. To create it, add \"partitions\"");
     else
         topic_refuse_collision(c->metric_names, wanted->name, &verdict);
-    topic_part_take_verdict(&p->change, &verdict);
+    topic_part_copy_refusal(&p->change, &verdict);
 }
 
 /* Chooses the replicas of the new partitions, which the topic's znode must list. Returns 0, or an errno. */
@@ -160,7 +160,7 @@ static void compare_config(struct comparison *c, const struct create_topic *want
     p->err = topic_definition_config(c->admin->mirror, wanted->name, NULL, &p->why);
     if (p->err == 0)
         config_prepare(c->admin, u, &verdict);
-    topic_part_take_verdict(&p->change, &verdict);
+    topic_part_copy_refusal(&p->change, &verdict);
     if (p->err != 0)
         return;
     struct bytes *shown = g_hash_table_lookup(c->shown, wanted->name);
@@ -200,7 +200,7 @@ static void compare_topic(struct comparison *c, const struct create_topic *wante
 /* Reads the mover's queue before the tree, so as not to miss a move that passes from the queue to the tree. */
 GHashTable *admin_move_targets(const struct admin *a)
 {
-    g_autoptr(GArray) queued = mover_unbegun(a->mover);
+    g_autoptr(GArray) queued = mover_queued_moves(a->mover);
     g_autoptr(Bytes) running = lookup_data(a->mirror, REASSIGN_PARTITIONS);
     GHashTable *targets = reassignment_targets(running);
     for (guint i = 0; i < queued->len; i++) {

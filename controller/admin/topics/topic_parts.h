@@ -25,7 +25,7 @@ struct topic_part {
  * state is unknown. The parts borrow `wanted`. */
 GPtrArray *topic_parts_find(const struct admin *a, const struct create_topic *wanted, size_t n, struct plan *plan);
 /* If `verdict` is a refusal, the part is refused for the same reason. */
-void topic_part_take_verdict(struct topic_change *change, const struct plan *verdict);
+void topic_part_copy_refusal(struct topic_change *change, const struct plan *verdict);
 /* Returns a batch of the parts that are not refused, up to the action `last`. */
 struct topic_batch topic_parts_batch(const GPtrArray *parts, enum topic_action last);
 /* Calls usage_expect() for what the review steps of those parts will read. */

@@ -222,7 +222,7 @@ static guint waiting_after_cancel(struct mover *mover, enum txn_fate fate)
     struct plan plan = {0};
     mover_begin_write(mover, &plan)->drops = DROP_UNLESS_REFUSED;
     completions_run(&plan.completions, fate);
-    g_autoptr(GArray) waiting = mover_unbegun(mover);
+    g_autoptr(GArray) waiting = mover_queued_moves(mover);
     return waiting->len;
 }
 

@@ -154,7 +154,7 @@ bool mover_owns(struct mover *m, const char *topic, int32_t partition, const str
     return owns;
 }
 
-GArray *mover_unbegun(struct mover *m)
+GArray *mover_queued_moves(struct mover *m)
 {
     GArray *entries = reassignment_list_new();
     if (!m)

@@ -57,7 +57,7 @@ bool mover_is_pacing(struct mover *m);
 bool mover_owns(struct mover *m, const char *topic, int32_t partition, const struct broker_ids *target);
 /* Returns the queued moves (struct reassignment_entry), which no assignment shows yet. After mover_stop(), these are
  * the moves that it has dropped. */
-GArray *mover_unbegun(struct mover *m);
+GArray *mover_queued_moves(struct mover *m);
 
 /* Adds the topics of the current moves to a set that owns its names, if this mount will remove their throttle by
  * itself. Returns false during a write, which sets a throttle before it records its moves. */
@@ -110,4 +110,4 @@ bool mover_take_over(const struct admin *a, const GArray *entries, bool is_trial
 /* Warns if `rate` for the `own` moves (struct reassignment_entry) replaces that of another client's running move. */
 void mover_warn_of_shared_rates(const struct admin *a, const GArray *own, struct throttle_rate rate, struct plan *plan);
 /* Sets the throttle of `moves` (struct move) that are about to be requested. It may make the plan a refusal. */
-void mover_throttle(const struct admin *a, const GArray *moves, struct plan *plan);
+void mover_set_throttle(const struct admin *a, const GArray *moves, struct plan *plan);

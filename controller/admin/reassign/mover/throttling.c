@@ -156,7 +156,7 @@ static void refuse_if_failed(struct config_writer *w, struct plan *plan)
     g_free(w->why);
 }
 
-void mover_throttle(const struct admin *a, const GArray *moves, struct plan *plan)
+void mover_set_throttle(const struct admin *a, const GArray *moves, struct plan *plan)
 {
     struct config_writer w = {.mover = a->mover, .deadline_ms = deadline_of(a) - MOVES_MS};
     g_autoptr(GArray) entries = reassignment_list_new();

@@ -25,7 +25,7 @@ static void clean_up_at_unmount(struct mover *m)
  * flood the brokers at a moment when nobody is watching. */
 static void log_leftovers(struct mover *m)
 {
-    g_autoptr(GArray) dropped = mover_unbegun(m);
+    g_autoptr(GArray) dropped = mover_queued_moves(m);
     g_autofree char *list = reassignment_names(dropped);
     g_autoptr(GPtrArray) lines = throttle_ledger_leftovers(m->state.ledger);
     if (dropped->len > 0)
