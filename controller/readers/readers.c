@@ -1,6 +1,5 @@
 #include "controller/readers/readers.h"
 
-#include "controller/kafka/dialect.h"
 #include "controller/readers/fetch.h"
 #include "controller/readers/inventory.h"
 #include "controller/readers/series.h"
@@ -38,9 +37,4 @@ void readers_free(struct readers *r)
     all_series_free(r->series);
     pthread_mutex_destroy(&r->lock);
     g_free(r);
-}
-
-bool readers_is_kraft(const struct readers *r)
-{
-    return mirror_exists(r->config.tree, DIALECT_KRAFT);
 }

@@ -29,6 +29,7 @@
  */
 #include <pthread.h>
 #include <stdatomic.h>
+#include "controller/kafka/dialect.h"
 #include "controller/kafka/ports.h"
 #include "controller/kafka/service.h"
 #include "fs/base/journal.h"
@@ -76,4 +77,7 @@ struct readers *readers_new(const struct readers_config *config);
 /* No query may be running. */
 void readers_free(struct readers *r);
 /* Returns whether the cluster runs KRaft now. It asks the tree, because a cluster can migrate while it is mounted. */
-bool readers_is_kraft(const struct readers *r);
+static inline bool readers_is_kraft(const struct readers *r)
+{
+    return mirror_exists(r->config.tree, DIALECT_KRAFT);
+}
