@@ -20,11 +20,11 @@ struct awaited_deletions {
 
 struct deletion {
     char *topic;
-    gen_t gen; /* the generation of the barrier that this deletion holds */
+    gen_t gen; /* from settle_hold_now(); `.state/settled` and --wait block until it is released */
     int64_t began_ms;
 };
 
-/* `why` is NULL if the deletion is done. */
+/* Ends the wait for this deletion, and frees it. `why` is the reason for giving up, or NULL if the deletion is done. */
 static void stop_waiting(struct awaited_deletions *d, struct deletion *deletion, const char *why)
 {
     g_autofree char *path = path_join("/admin/delete_topics", deletion->topic);

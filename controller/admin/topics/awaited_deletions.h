@@ -1,7 +1,7 @@
 #pragma once
 /*
- * With --wait on kafka://, this holds the barrier (fs/base/settle.h) until a cluster in ZooKeeper mode has finished a
- * deletion.
+ * With --wait on kafka://, this delays the reply to a deletion, and reads of `.state/settled`, until a cluster in
+ * ZooKeeper mode has finished that deletion (fs/base/settle.h).
  *
  * Such a cluster responds to DeleteTopics, and drops the topic from Metadata, when the deletion begins. The name stays
  * taken until the brokers have deleted their replicas, and only CreateTopics shows that. So a thread repeats a

@@ -24,7 +24,7 @@ struct bare_topics {
     bool is_timing, is_closing;
 };
 
-/* Since the mkdir, the directory may have been removed, or another client may have created the topic. */
+/* Warns only if the topic still has no partitions. Since the mkdir, it may have been removed or got partitions. */
 static void warn_if_bare(const struct bare_topics *b, const char *name)
 {
     if (!lookup_topic_is_bare(b->mirror, name) || lookup_topic_is_marked(b->mirror, name))
@@ -37,7 +37,7 @@ static void warn_if_bare(const struct bare_topics *b, const char *name)
     journal_error(b->errors, 0, path, "%s. To create the topic: mkdir -p brokers/topics/%s/partitions/0", state, word);
 }
 
-/* Logs the warnings under the lock, so that a reader of `.state/settled` also waits for those of the timer. */
+/* Logs the pending warnings. The caller holds the lock, so bare_topics_warn() cannot return before they are logged. */
 static void warn_locked(struct bare_topics *b)
 {
     g_autoptr(GPtrArray) names = text_sorted_keys(b->names);
@@ -93,7 +93,7 @@ static void end_write(void *bare_topics, enum txn_fate unused)
     pthread_mutex_unlock(&b->lock);
 }
 
-/* If the timer's thread cannot start, the warning still comes with `.state/settled` or at the unmount. */
+/* Queues the topic's warning. If no timer thread can start, a read of `.state/settled` or the unmount logs it. */
 static void schedule_warning(struct bare_topics *b, const char *topic)
 {
     pthread_mutex_lock(&b->lock);

@@ -10,16 +10,17 @@
 
 struct bare_topics;
 
-/* On a polled cluster, a bare topic exists only in the mount. */
+/* The warnings go to `errors`. `kind` selects their text, because on kafka:// a bare topic exists only in the mount. */
 struct bare_topics *bare_topics_new(struct mirror *mirror, struct journal *errors, struct cluster_kind kind);
-/* Logs the remaining warnings first. */
+/* Logs the pending warnings, and then frees `b`. */
 void bare_topics_free(struct bare_topics *b);
 
-/* Call the first before planning each request, and the second after it. They delay the warnings until the plan has
- * ended. `b` may be NULL. */
+/* Call the first function before planning each request, and the second after it. The second schedules the warning for a
+ * topic's mkdir. The pause before a warning starts only when all writes to topics have ended. `b` may be NULL. */
 void bare_topics_begin_write(struct bare_topics *b, const struct request *r);
 void bare_topics_follow_plan(struct bare_topics *b, const struct request *r, struct plan *plan);
-/* Cancels the warning, for a write that adds the first partitions and reports its own outcome. `b` may be NULL. */
+/* Cancels the topic's warning. Call this for a write that adds the first partitions, because that write reports its own
+ * outcome. `b` may be NULL. */
 void bare_topics_forget(struct bare_topics *b, const char *topic);
 /* Logs the pending warnings now, without waiting for a pause in the writes. */
 void bare_topics_warn(struct bare_topics *b);

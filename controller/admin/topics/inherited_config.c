@@ -29,8 +29,9 @@ void prepared_configs_free(struct prepared_configs *p)
     g_free(p);
 }
 
-/* Remembers the values written for a topic that is not created yet. If the topic exists, they are not meant for a later
- * topic of its name. The write's outcome does not matter, because a value counts only while the znode has it. */
+/* Remembers the config values written for a topic that is not created yet. Values for an existing topic are skipped,
+ * because they are not meant for a later topic of its name. A value is remembered even if its write fails later. That
+ * is harmless, because the value counts only while the config's znode has it. */
 void inherited_config_note_write(const struct admin *a, const struct entity_update *u)
 {
     struct prepared_configs *p = a->prepared_configs;
@@ -82,7 +83,7 @@ void inherited_config_review(const struct admin *a, const char *topic)
     struct review *r = a->write->review;
     g_autofree char *path = path_join("/config/topics", topic), *unread = NULL;
     g_autofree char *term = g_strconcat("the values that the new topic keeps from ", path + 1, NULL);
-    if (admin_kind(a).polled) /* CreateTopics replaces the config. */
+    if (admin_kind(a).polled) /* On kafka:// nothing is inherited: CreateTopics replaces the config. */
         return;
     if (tree_unreadable(a->mirror, path, "topic configs", &unread) != 0) {
         review_loss(r, "the topic may keep an earlier %s: %s", path + 1, unread);

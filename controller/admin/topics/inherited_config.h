@@ -6,13 +6,13 @@
  */
 #include "controller/admin/configs/configs.h"
 
-/* The values that this mount has written for topics without partitions. Any thread may use it. */
+/* The config values that this mount has written for topics that are not created yet. Any thread may use this struct. */
 struct prepared_configs;
 struct prepared_configs *prepared_configs_new(void);
 /* Accepts NULL. */
 void prepared_configs_free(struct prepared_configs *p);
 
-/* Call this for each config write that is planned as a znode. */
+/* Remembers the values of `u` if its topic is not created yet. Call this for each config write that goes to a znode. */
 void inherited_config_note_write(const struct admin *a, const struct entity_update *u);
 /* Adds a loss to the review if the topic, which is getting its first partitions, inherits a harmful value. It asks the
  * brokers for their defaults. */

@@ -21,7 +21,7 @@ void missing_topic_warn(const struct admin *a, const char *topic, const char *wh
     plan_warn(plan, "topic %s does not exist, so this %s has no effect%s", topic, what, suggestion);
 }
 
-/* Waits for other clients' changes, which the tree of zk:// can still lack. Returns false if it refuses the plan. */
+/* On zk://, waits until the tree has other clients' latest changes. Returns false if it refuses the plan. */
 static bool catch_up(const struct admin *a, struct plan *plan)
 {
     int err = query_catch_up(a->write->query);

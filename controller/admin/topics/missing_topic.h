@@ -1,5 +1,5 @@
 #pragma once
-/* Requests for a topic or partition that does not exist. ZooKeeper stores them, and the cluster then drops them. */
+/* Warns of or refuses a write for a missing topic or partition. ZooKeeper would store it, and Kafka would drop it. */
 #include "controller/admin/admin.h"
 
 /* If the topic does not exist, warns that `what` has no effect, and suggests a similar name. `what` is "configuration"

@@ -18,8 +18,8 @@ static guint count_partitions_after(const struct add_partitions *op)
     return topic_assignment_decode(op->assignment, &t, NULL) ? t->partitions->len : (guint)op->count;
 }
 
-/* Like Kafka, this refuses to add partitions during a move, because the controller rewrites the topic's znode and would
- * lose them. */
+/* Checks the new partitions, and warns of their risks. Like Kafka, it refuses them during a move, because the
+ * controller then rewrites the topic's znode and would lose them. */
 static void prepare(const struct admin *a, void *state, struct plan *plan)
 {
     const struct add_partitions *op = state;
@@ -61,7 +61,7 @@ static void warn_of_readers(const struct admin *a, void *state, struct plan *pla
 
 enum compaction { NOT_COMPACTED, MAY_BE_COMPACTED, COMPACTED };
 
-/* Initializes `u`, and adds the topic to it if the review needs its usage. */
+/* Returns whether the topic is compacted. It also initializes `u`, and adds the topic if the review needs its usage. */
 static enum compaction init_usage(const struct admin *a, const char *topic, struct usage *u)
 {
     const struct review *r = a->write->review;
@@ -107,7 +107,8 @@ static void review_keys(const struct admin *a, const char *topic)
     review_bind(r, "whether the topic is compacted and has messages", "%s", topic);
 }
 
-/* Reviews the first partitions of a bare topic as the topic's creation. This is how `cp -r` creates a topic. */
+/* Describes the first partitions of an empty topic directory as the topic's creation, because that is how `cp -r`
+ * creates a topic. */
 static void review_creation(const struct admin *a, const struct add_partitions *op, guint count)
 {
     g_autoptr(TopicAssignment) t = NULL;
@@ -187,7 +188,7 @@ static void request_partitions(const struct admin *a, const struct add_partition
 {
     g_autoptr(TopicAssignment) t = NULL;
     guint present = topic_count_partitions(a->mirror, op->topic);
-    if (present == 0) { /* so far the topic exists only in the mount */
+    if (present == 0) { /* create the topic, which so far is only a directory of the mount */
         topic_send_creation(
                 a, &(struct create_topic){.name = op->topic, .assignment = op->assignment}, NULL, apply, plan);
         return;

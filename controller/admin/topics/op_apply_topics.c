@@ -1,5 +1,6 @@
-/* Applying a document of topics. The write consists of parts, each an operation on one topic (topic_parts.h). Each step
- * here runs the same step of every part, so parts keep their guards, previews and undo steps, but share requests. */
+/* Applies a document that lists topics, such as `.state/admin/topics`. Each difference from the cluster is a "part": an
+ * operation on one topic (topic_parts.h). Each step here (runner.h) runs the same step of every part, so the parts keep
+ * their own guards, previews and undo commands, but share requests. */
 #include <string.h>
 #include "controller/admin/last_reads.h"
 #include "controller/admin/record.h"
@@ -12,7 +13,7 @@ struct document {
     const struct create_topic *wanted;
     size_t n;
     GPtrArray *parts;
-    int32_t default_factor; /* for struct topic_batch */
+    int32_t default_factor; /* the default replication factor, or 0 if the cluster fills it in */
     guint warnings;
 };
 
@@ -52,7 +53,7 @@ static void swap_preview(struct review *r, struct topic_part *p)
     p->takes = takes;
 }
 
-/* A refusal ends only this part, so that the user learns of all faults at once. `step` may be NULL. */
+/* Runs `step`, which may be NULL, on one part. A refusal is stored in the part, so that the user sees all faults. */
 static void run_part_step(
         operation_step *step, const struct admin *a, struct document *d, struct topic_part *p, struct plan *plan)
 {
@@ -163,7 +164,7 @@ static void review(const struct admin *a, void *state, struct plan *plan)
             review_result(r, "%s", p->preview->str);
         previous = p->change.topic;
     }
-    /* With -i, one answer must not confirm further documents. */
+    /* NULL, NULL puts the write in no series of similar writes, so -i asks about each document separately. */
     review_series(r, NULL, NULL);
     gather_refusals(d, plan);
 }
@@ -176,7 +177,7 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
         __attribute__((cleanup(record_forget_undo))) struct record own = {0};
         if (is_partly_done && !p->change.is_applied)
             continue;
-        /* The step gets the plan's type, because after a partial failure the tree may show the new partitions. */
+        /* Pass the plan's type, so that after a partial failure the new partitions are not mistaken for old ones. */
         p->type->undo(a, p->change.state, &(struct plan){.type = plan->type, .record = &own});
         record_add_part(plan, p->change.topic, &own);
     }
@@ -191,7 +192,7 @@ static void note_acceptance(struct topic_change *change, const struct plan *verd
     u->is_accepted = verdict->type == PLAN_TXN;
 }
 
-/* Live brokers validate all configs together. Only those that they do not accept need their own requests. */
+/* Validates each part. Live brokers first check all configs in bulk, so only a rejected one needs its own request. */
 static void check_for_znodes(const struct admin *a, void *state, struct plan *plan)
 {
     struct document *d = state;
@@ -213,12 +214,12 @@ static void foresee_for_znodes(const struct admin *a, void *state, struct plan *
 
 static void put_znodes(const struct admin *a, void *state, struct plan *plan)
 {
-    enum { BYTES_PER_OPERATION = 50 }; /* its header and a usual ACL */
+    enum { BYTES_PER_OPERATION = 50 }; /* the header and a usual ACL of one operation in a ZooKeeper multi */
     struct document *d = state;
     FOREACH_PART (p, d)
         if (p->change.action == TOPIC_CONFIGURE)
             run_part_step(p->type->znodes.execute, a, d, p, plan);
-    /* A new topic needs no notification, because brokers read its config when they create its logs. */
+    /* Notify brokers only of the configs above. They read a new topic's config when they create its logs. */
     notifications_add(plan->txn, /* encode= */ false);
     a->write->has_notifications = true;
     FOREACH_PART (p, d)

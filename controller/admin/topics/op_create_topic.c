@@ -65,7 +65,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         return;
     }
     g_autofree char *other = topic_index_colliding(a->topics, topic);
-    if (other && admin_kind(a).polled && lookup_topic_is_bare(a->mirror, other)) /* The cluster does not have it. */
+    if (other && admin_kind(a).polled && lookup_topic_is_bare(a->mirror, other)) /* `other` is only in the mount. */
         g_clear_pointer(&other, g_free);
     if (c->op->partitions > 0)
         bare_topics_forget(a->bare_topics, topic);
@@ -95,8 +95,9 @@ static void guard(const struct admin *a, void *state, struct plan *plan)
         config_guard(a, &c->config, plan);
 }
 
-/* Returns the topic's series (review.h), which only topics with equal settings share. `t` and `config` may be NULL. */
-static char *series_of(const struct topic_assignment *t, guint partitions, int64_t factor, GHashTable *config)
+/* Returns a key that is equal for new topics with equal settings. With -i, one answer can approve all creations that
+ * have the same key (a "series" in review.h). `t` and `config` may be NULL. */
+static char *make_series_key(const struct topic_assignment *t, guint partitions, int64_t factor, GHashTable *config)
 {
     GString *series = g_string_new(NULL);
     g_string_printf(series, "new topics %u %" G_GINT64_FORMAT, partitions, factor);
@@ -135,8 +136,9 @@ static void review(const struct admin *a, void *state, struct plan *plan)
                 config_value_words(key, g_hash_table_lookup(c->config.after, keys->pdata[i]), /* is_default= */ false);
         g_string_append_printf(text, ", %s=%s", key, value);
     }
-    g_autofree char *its_partitions = review_partition_series(op->name); /* `mkdir -p` adds them one by one. */
-    g_autofree char *series = series_of(t, partitions, factor, c->config.after);
+    /* With -i, approving all such topics also approves their partitions, which `mkdir -p` adds one by one. */
+    g_autofree char *its_partitions = review_partition_series(op->name);
+    g_autofree char *series = make_series_key(t, partitions, factor, c->config.after);
     review_series(a->write->review, series, its_partitions);
     review_claim(a->write->review, path, NULL);
     review_bind_topic(a, op->name);
@@ -172,7 +174,7 @@ static bool detect_topic_ids(const struct admin *a)
     if (protocol)
         return config_version_order(protocol) >= config_version_order("2.8-IV0");
     g_autoptr(Bytes) feature = lookup_data(a->mirror, "/feature");
-    int version, status; /* version 2 is written since Kafka 3.3 */
+    int version, status; /* Kafka writes version 2 of /feature since 3.3. */
     return (!topics || topics->len == 0) && feature_decode(feature, &version, &status, NULL) && version >= 2 &&
            status == 1;
 }
@@ -185,8 +187,9 @@ static bool uses_topic_ids(const struct admin *a)
     return a->write->uses_topic_ids;
 }
 
-/* The result is never null, because the next controller would fail on that. If the cluster uses topic ids, it has one.
- * Otherwise the controller would rewrite the znode to add the id, and lose the partitions added meanwhile. */
+/* Returns the data for the topic's znode. It is never null, because the next controller would fail on that. If the
+ * cluster uses topic ids, the data has one, or the controller would rewrite the znode and lose newly added
+ * partitions. */
 struct bytes *topic_value_for_controller(const struct admin *a, struct bytes *assignment)
 {
     g_autoptr(TopicAssignment) t = NULL;
@@ -211,7 +214,7 @@ static int32_t replication_factor(const struct admin *a, const struct create_top
     return (int32_t)factor;
 }
 
-/* Returns the new topic's assignment. A bare topic keeps its id, which the controller already knows. */
+/* Returns the new topic's assignment. A znode that mkdir has made keeps its topic id, which the controller knows. */
 static struct bytes *place_replicas(const struct admin *a, const struct create_topic *op, struct plan *plan)
 {
     g_autoptr(TopicAssignment) t = topic_assignment_new(), bare = topic_assignment_read(a->mirror, op->name, NULL);
@@ -364,8 +367,9 @@ static void send_creation(
     topic_await_partitions(a, op->name, partitions, plan);
 }
 
-/* In ZooKeeper mode, this refuses a partition without a running broker. Kafka would store it and let the request time
- * out. Clients could not see that partition, and a deletion would wait for its brokers. KRaft refuses it by itself. */
+/* Sends CreateTopics. In ZooKeeper mode, it first refuses a partition without a running broker, as KRaft does itself.
+ * Kafka would store that partition and let the request time out. Clients could not see the partition, and a deletion
+ * would wait for its brokers. */
 void topic_send_creation(
         const struct admin *a, const struct create_topic *op, GHashTable *config, bool apply, struct plan *plan)
 {

@@ -9,7 +9,7 @@ struct batch {
     struct creation *topics;
     struct topic_change *changes; /* one for each topic */
     size_t n;
-    int32_t default_factor; /* 0 if the cluster fills in the default */
+    int32_t default_factor; /* the default replication factor, or 0 if the cluster fills it in */
 };
 
 static void for_each_topic(operation_step *step, const struct admin *a, const struct batch *b, struct plan *plan)
@@ -34,8 +34,8 @@ static void refuse_existing(const struct admin *a, void *state, struct plan *pla
         plan_refuse(plan, EEXIST, "the topic already exists");
 }
 
-/* Reads the topic again to learn whether its name is free, because the cluster does not validate a single topic first.
- * EACCES is ignored, because Kafka lets a user create a topic that the user may not describe. */
+/* Refreshes the topic in the tree to learn whether its name is free, because no ValidateOnly request is sent for a
+ * single topic. EACCES is ignored, because Kafka lets a user create a topic that the user may not describe. */
 static void reread_single(const struct admin *a, const char *topic, struct plan *plan)
 {
     g_autofree char *path = g_strconcat("/brokers/topics/", topic, NULL), *why = NULL;
@@ -88,7 +88,7 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     for (size_t i = 0; i < b->n; i++)
         partitions += b->topics[i].op->partitions;
     review_lead(a->write->review, "creates %zu topics with %" G_GINT64_FORMAT " partitions", b->n, partitions);
-    /* With -i, one answer must not confirm further lists of topics, which can have any length. */
+    /* Put the write in no series of similar writes, so that -i asks about each list of topics separately. */
     review_series(a->write->review, NULL, NULL);
 }
 
@@ -103,8 +103,6 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
     undo_comment(plan, command->str, "it would delete topics");
 }
 
-/* ---- as znodes, in one transaction ---- */
-
 static void check_for_znodes(const struct admin *a, void *state, struct plan *plan)
 {
     for_each_topic(topic_creation.znodes.validate, a, state, plan);
@@ -114,8 +112,6 @@ static void put_znodes(const struct admin *a, void *state, struct plan *plan)
 {
     for_each_topic(topic_creation.znodes.execute, a, state, plan);
 }
-
-/* ---- as CreateTopics ---- */
 
 static struct topic_batch batch_of_all_topics(const struct batch *b)
 {

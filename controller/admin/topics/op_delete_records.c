@@ -1,5 +1,5 @@
-/* Deleting the messages before a position. This cannot be undone, and Kafka does not check whether groups have read
- * them, so the guard does. */
+/* Deleting the messages before an offset or a time. This cannot be undone, and Kafka does not check whether groups have
+ * read the messages. So guard() refuses to delete unread messages. */
 #include <inttypes.h>
 #include <string.h>
 #include "controller/admin/configs/effective.h"
@@ -18,7 +18,7 @@
 struct trimming {
     const char *text;
     struct query *query;
-    target_list named, targets; /* all partitions that the text names; those that lose messages */
+    target_list named, targets; /* `named` has all partitions in the text, `targets` those that lose messages */
 };
 
 static bool parse(struct query *q, const char *text, position_list *ret, struct plan *plan)
@@ -64,8 +64,8 @@ static void check_group_has_read(struct query *q, struct group *g, const struct 
     bool valid = committed >= 0 && (committed <= t->end || t->uncounted);
     if (t->offset <= t->start || (valid && committed >= t->offset))
         return;
-    /* A share group passes if it has processed everything, because its start offset can stay behind. Its lag was read
-     * after the partition's end, so a lag of 0 includes the messages to be deleted. */
+    /* Allow the deletion if a share group has processed every message, although its start offset can stay behind. Its
+     * lag was read after the partition's end, so a lag of 0 includes the messages to be deleted. */
     if (p && group_partition_is_processed(p))
         return;
     g_autofree char *file = text_shell_word(query_format(q, ".state/groups/%s/offsets", g->name));
@@ -145,7 +145,7 @@ static void check_policies(const struct admin *a, void *state, struct plan *plan
 
 /* ---- for -o confirm, and the record ---- */
 
-/* Returns the number of messages that the topic loses, or -1 if that is unknown. */
+/* Adds the topic's loss to the preview. Returns the number of messages that it loses, or -1 if that is unknown. */
 static int64_t review_topic(
         const struct admin *a, struct query *q, const target_list *targets, const struct topic_usage *topic)
 {
@@ -204,7 +204,8 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
 
 /* ---- as znodes ---- */
 
-/* Only raises the staged start offsets. prepare() has refused hosted partitions that may hold real messages. */
+/* Raises the start offsets that a hosted cluster reports (kafka/staged.h). No log changes, because prepare() has
+ * refused the hosted partitions that may hold real messages. */
 static void raise_starts(const struct admin *a, void *state, struct plan *plan)
 {
     const struct trimming *op = state;

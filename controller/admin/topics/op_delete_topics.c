@@ -20,7 +20,7 @@ struct deletion {
 struct deletions {
     const struct delete_topics *op;
     char *part;     /* the path in the tree that contains all the topics */
-    GPtrArray *all; /* struct deletion; only for requests */
+    GPtrArray *all; /* one struct deletion for each topic; empty unless DeleteTopics is used */
 };
 
 static void deletion_free(void *item)
@@ -40,9 +40,9 @@ static void guard(const struct admin *a, void *state, struct plan *plan)
                     op->names[i], op->names[i]);
 }
 
-/* A user who deletes an idle topic believes that nobody writes to it. So if the preview showed the topic as idle, its
- * end offsets are bound, and the confirmation fails if messages have arrived since. */
-static void bind_idleness(struct review *r, const struct topic_usage *t)
+/* If the preview showed the topic as idle, makes the confirmation fail when the end offsets have changed since. A user
+ * who deletes an idle topic believes that nobody writes to it. */
+static void require_still_idle(struct review *r, const struct topic_usage *t)
 {
     g_autofree char *term = g_strdup_printf("the end offsets of topic %s", t->name);
     bool is_idle = !t->empty && usage_is_idle(t);
@@ -82,7 +82,7 @@ static void review_topic(const struct admin *a, const struct topic_usage *t)
         g_string_append(text, ", size unknown");
     if (!t->empty && !t->uncounted)
         g_string_append_printf(text, ", last write %s", last_write);
-    bind_idleness(a->write->review, t);
+    require_still_idle(a->write->review, t);
     (t->empty && unread ? review_change : review_loss)(a->write->review, "%s%s%s%s", text->str,
             lookup_is_internal(t->name) ? "; " : ", ", readers, usage_tiering(t));
     if (!t->empty)
@@ -92,8 +92,8 @@ static void review_topic(const struct admin *a, const struct topic_usage *t)
     review_bind_groups(a->write->review, t);
 }
 
-/* Returns whether the topic is bare and has a valid assignment. A znode without any value does not count, because it
- * may be a topic whose files were removed. */
+/* Returns whether the topic has never had a partition, and its znode holds a valid assignment. A znode without any
+ * value does not count, because it may be a topic whose files were removed. */
 static bool has_empty_assignment(struct mirror *m, const char *topic)
 {
     g_autoptr(TopicAssignment) t = topic_assignment_read(m, topic, NULL);
@@ -143,7 +143,8 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
 
 /* ---- as znodes in /admin/delete_topics ---- */
 
-/* delete.topic.enable is static, so a hosted broker's properties file has its value, even if that broker is down. */
+/* Returns whether the broker has delete.topic.enable=false. The key is static, so a hosted broker's value is read from
+ * its properties file, which also works while that broker is down. */
 static bool forbids_deletion(const struct admin *a, int32_t broker)
 {
     static const char key[] = "delete.topic.enable";
@@ -152,17 +153,17 @@ static bool forbids_deletion(const struct admin *a, int32_t broker)
     return enabled && g_ascii_strcasecmp(g_strstrip(enabled), "false") == 0;
 }
 
-static void add_hosted(void *ids, const struct hosted_view *broker)
+static void append_broker_id(void *ids, const struct hosted_view *broker)
 {
     g_array_append_val((GArray *)ids, broker->id);
 }
 
-/* Returns the brokers that can win the next election. */
+/* Returns the ids of the brokers that can become the next controller. */
 static GArray *find_controller_candidates(const struct admin *a)
 {
     GArray *ids = lookup_brokers(a->mirror);
     if (ids->len == 0 && admin_kind(a).hosted_brokers)
-        a->brokers.inspect(a->brokers.ctx, -1, add_hosted, ids);
+        a->brokers.inspect(a->brokers.ctx, -1, append_broker_id, ids);
     return ids;
 }
 
@@ -265,7 +266,7 @@ static bool send_due(const struct admin *a, const GPtrArray *all, struct plan *p
         struct DeleteTopicsRequest_DeleteTopicState *state = wire_add(r->memory, body->Topics);
         uuid_to_bytes(d->topic->topic_id, state->TopicId.bytes);
         state->Name = d->topic->topic_id[0] ? NULL : d->name;
-        *wire_add(r->memory, body->TopicNames) = d->name; /* before version 6 */
+        *wire_add(r->memory, body->TopicNames) = d->name; /* Versions before 6 use this field instead. */
     }
     if (body->Topics.n == 0)
         return false;
@@ -359,8 +360,8 @@ static bool has_unregistered_holder(struct mirror *m, const struct topic_assignm
     return false;
 }
 
-/* Warns of the dead brokers that hold replicas. The review has just asked each registered broker with a replica for its
- * log sizes, so probes are needed only if something stayed unknown, or if a broker is not registered. */
+/* Warns of the dead brokers that hold replicas. It probes brokers only if one is not registered, or if the preview is
+ * incomplete. A complete preview shows that each registered broker with a replica has just reported its log sizes. */
 static void foresee_dead_holders(const struct admin *a, void *state, struct plan *plan)
 {
     const struct delete_topics *op = ((struct deletions *)state)->op;
@@ -388,7 +389,7 @@ static bool shows_deletions(struct mirror *m, const void *arg)
     return true;
 }
 
-/* Saves the topics as the mount shows them. This must run before anything refreshes the tree. */
+/* Saves each topic's id and assignment, to detect a recreated topic. This must run before the tree is refreshed. */
 static void save_shown_topics(const struct admin *a, void *state, struct plan *plan)
 {
     const struct deletions *all = state;
@@ -399,7 +400,7 @@ static void save_shown_topics(const struct admin *a, void *state, struct plan *p
     }
 }
 
-/* Makes --wait wait for the deletions, except for those that a dead broker blocks. These have had a warning. */
+/* Makes --wait wait for the deletions. It skips those that a dead broker blocks, of which the user has been warned. */
 static void await_deletions(const struct admin *a, const GPtrArray *all, GHashTable *probes)
 {
     for (guint i = 0; i < all->len; i++) {
@@ -428,7 +429,7 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
     const GPtrArray *all = ((struct deletions *)state)->all;
     const char *path = ((struct deletions *)state)->part;
     g_autoptr(GHashTable) probes = g_hash_table_new_full(NULL, NULL, NULL, (GDestroyNotify)request_free);
-    /* A review has refreshed the tree already. A second refresh could find a topic that was not reviewed. */
+    /* Refresh the tree unless review() has done so. A second refresh could find a topic that the preview lacks. */
     bool due = a->write->review || admin_reread(a, path, plan);
     for (guint i = 0; due && i < all->len; i++) {
         struct deletion *d = all->pdata[i];
@@ -436,7 +437,7 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
         if (d->state == DUE)
             probe_holders(a, d->topic, probes);
     }
-    if (a->strict && plan->type == PLAN_REFUSE) /* A list with an unknown topic is refused whole. */
+    if (a->strict && plan->type == PLAN_REFUSE) /* With --wait=strict, one bad topic stops all deletions. */
         return;
     while (due)
         due = send_due(a, all, plan);

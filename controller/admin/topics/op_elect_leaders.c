@@ -1,4 +1,4 @@
-/* Electing the preferred leaders of partitions. The state is an array of struct reassignment_entry. */
+/* Electing the preferred leaders of partitions. Each step's `state` is a GArray of struct reassignment_entry. */
 #include "controller/admin/record.h"
 #include "controller/admin/topics/missing_topic.h"
 #include "controller/admin/undo.h"
@@ -40,7 +40,7 @@ static void review(const struct admin *a, void *state, struct plan *plan)
         review_change(a->write->review, "elects the preferred leaders of %s", list);
 }
 
-/* Partitions that the znode already lists are kept. */
+/* Adds the partitions to the election's znode, and keeps those that it already lists. */
 static void put_znode(const struct admin *a, void *state, struct plan *plan)
 {
     const GArray *partitions = state;
@@ -88,8 +88,9 @@ static void send_request(const struct admin *a, void *state, struct plan *plan)
     const GArray *partitions = state;
     g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
     g_autoptr(Request) r = request_new(&ElectLeadersRequest_message, 0);
-    g_autoptr(GHashTable) positions = g_hash_table_new(g_str_hash, g_str_equal); /* a topic may appear only once */
-    struct ElectLeadersRequest *body = r->body;                                  /* ElectionType 0: preferred */
+    /* `positions` maps each topic to its index in the request, where a topic may appear only once. */
+    g_autoptr(GHashTable) positions = g_hash_table_new(g_str_hash, g_str_equal);
+    struct ElectLeadersRequest *body = r->body; /* ElectionType 0: preferred */
     if (partitions->len == 0)
         return;
     body->TimeoutMs = writer_timeout_ms(a);

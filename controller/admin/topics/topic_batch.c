@@ -137,7 +137,7 @@ static void report_verdicts(const struct admin *a, Request *r, const GPtrArray *
         struct topic_change *c = changes->pdata[i];
         __attribute__((cleanup(plan_clear))) struct plan verdict = {.type = PLAN_TXN};
         const struct result *result = g_hash_table_lookup(by_topic, c->topic);
-        /* The controller mutation quota also throttles validations, which says nothing about validity. */
+        /* Report no result for a throttled validation, because it does not tell whether the change is valid. */
         if (result && result->code == KERR_THROTTLING_QUOTA_EXCEEDED)
             continue;
         writer_judge_validation(a, r, result, NULL, &verdict);
@@ -169,7 +169,7 @@ void topic_batch_validate_next(const struct admin *a, struct topic_batch *b, top
     validate_together(a, b, 1, take, plan);
 }
 
-/* Validations do not depend on each other, so several share a round trip. */
+/* Sends up to N_TOPIC_ACTIONS requests in one round trip, because validations do not depend on each other. */
 void topic_batch_validate(const struct admin *a, struct topic_batch *b, topic_verdict *take, struct plan *plan)
 {
     while (b->waiting.length > 0 && plan->type == PLAN_TXN)
@@ -181,7 +181,7 @@ void topic_batch_validate(const struct admin *a, struct topic_batch *b, topic_ve
 struct awaited {
     const struct admin *admin;
     GQueue *changes;     /* those that the tree does not show yet */
-    GHashTable *unshown; /* for find_unshown_keys() */
+    GHashTable *unshown; /* the config keys that the cluster accepts but never shows, which are not waited for */
     struct plan *plan;
 };
 
@@ -225,7 +225,8 @@ static void await_applied(const struct admin *a, const GList *all, bool of_confi
 /* ---- sending ---- */
 
 /* Moves the topics that the controller mutation quota or an unfinished deletion has delayed from `results` back into
- * `waiting`. It first waits for the delay to end, and leaves them in `results` if the deadline does not allow that. */
+ * `waiting`. It first waits for the delay to end, and leaves them in `results` if the deadline does not allow that.
+ * Under --apply (`is_step`), the caller waits for the quota instead. */
 static void requeue_delayed(
         const struct admin *a, const Request *r, GArray *results, const GPtrArray *taken, GQueue *waiting)
 {

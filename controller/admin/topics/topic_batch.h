@@ -25,19 +25,20 @@ static inline void topic_batch_clear(struct topic_batch *b)
 }
 #define AUTO_TOPIC_BATCH __attribute__((cleanup(topic_batch_clear))) struct topic_batch
 
-/* Returns the value to store in the batch's `default_factor`. It may refuse the plan. */
+/* Returns the default replication factor if a new topic needs it and the broker is too old to fill it in. Otherwise it
+ * returns 0. It may refuse the plan. */
 int32_t topic_batch_default_factor(const struct admin *a, const struct topic_batch *b, struct plan *plan);
 /* Moves as many waiting changes as fit in one request to `taken`, and returns that request. */
 Request *topic_batch_take(const struct admin *a, struct topic_batch *b, bool validate_only, GPtrArray *taken);
 
-/* Receives the result of validating one change. `verdict` is a refusal, or a PLAN_TXN if the change is valid. */
+/* Receives the cluster's result for one change. `verdict` is a refusal, or has the type PLAN_TXN for a valid change. */
 typedef void topic_verdict(struct topic_change *change, const struct plan *verdict);
 /* Lets the cluster validate each waiting change. It refuses `plan` only if a whole request fails. */
 void topic_batch_validate(const struct admin *a, struct topic_batch *b, topic_verdict *take, struct plan *plan);
 /* Like topic_batch_validate(), but only for as many changes as fit in one request. */
 void topic_batch_validate_next(const struct admin *a, struct topic_batch *b, topic_verdict *take, struct plan *plan);
-/* Sends the waiting changes, and waits until the tree shows them. It sends no further request after a failure. After
- * write_begin_step(), it fails with EAGAIN instead of waiting for the controller mutation quota. */
+/* Sends the waiting changes, and waits until the tree shows them. It sends no further request after a failure. Under
+ * --apply (write_begin_step()), it fails with EAGAIN instead of waiting for the controller mutation quota. */
 void topic_batch_send(const struct admin *a, struct topic_batch *b, struct plan *plan);
 /* Returns whether the plan is a refusal that the controller mutation quota has caused. */
 bool topic_batch_failed_for_quota(const struct admin *a, const struct plan *plan);

@@ -12,10 +12,10 @@
 
 struct comparison {
     const struct admin *admin;
-    GHashTable *targets;      /* from admin_move_targets() */
-    GHashTable *metric_names; /* for topic_refuse_collision() */
+    GHashTable *targets;      /* partition name -> the target replicas of its running or queued move */
+    GHashTable *metric_names; /* the names of the new topics so far, keyed with `_` in place of `.` */
     GHashTable *shown;        /* topic -> its config (struct bytes) before the tree was read again */
-    GHashTable *pending;      /* the topics whose stored config still needs a notification */
+    GHashTable *pending;      /* the topics whose stored config a hosted broker has not applied yet */
     GPtrArray *parts;
 };
 
@@ -46,7 +46,7 @@ static struct topic_part *add_part(struct comparison *c, const char *topic, enum
 
 G_GNUC_PRINTF(4, 5) static void add_refused_part(struct comparison *c, const char *topic, int err, const char *fmt, ...)
 {
-    struct topic_part *p = add_part(c, topic, TOPIC_CREATE); /* No step runs for a refused part. */
+    struct topic_part *p = add_part(c, topic, TOPIC_CREATE); /* Any action will do: the part never runs. */
     va_list args;
     va_start(args, fmt);
     p->err = err;
@@ -197,7 +197,7 @@ static void compare_topic(struct comparison *c, const struct create_topic *wante
 
 /* ---- all topics ---- */
 
-/* Reads the mover's queue before the tree, so as not to miss a move that passes from the queue to the tree. */
+/* Reads this mount's queued moves before the running ones, so that a move that starts in between is not missed. */
 GHashTable *admin_move_targets(const struct admin *a)
 {
     g_autoptr(GArray) queued = mover_queued_moves(a->mover);
@@ -215,9 +215,9 @@ static void drop_bytes(void *bytes)
     bytes_unref(bytes);
 }
 
-/* Returns the configs as the mount shows them, so that the guard can refuse a write that restores what another client
- * has just changed. With -o confirm the table stays empty and such a write is reviewed instead, because a check for
- * drift must show the difference. */
+/* On kafka://, returns a snapshot of the topics' configs from before the tree is read again. The guard uses it to
+ * refuse a write that reverts what another client has just changed. The table is empty on other clusters. It is also
+ * empty with -o confirm, so that the preview shows such a difference to the user instead of an error. */
 static GHashTable *save_shown_configs(const struct admin *a, const struct create_topic *wanted, size_t n)
 {
     GHashTable *shown = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, drop_bytes);
@@ -228,7 +228,8 @@ static GHashTable *save_shown_configs(const struct admin *a, const struct create
     return shown;
 }
 
-/* Claims what the document sets, so that a corrected document discards the held one even if it changes nothing. */
+/* Tells the review which znodes this write sets, even if their values stay the same. The write then discards any older
+ * write to those znodes that still waits for a confirmation. */
 static void claim_topic(struct review *r, const struct create_topic *wanted)
 {
     g_autofree char *topic = path_join("/brokers/topics", wanted->name);
@@ -300,7 +301,7 @@ struct topic_batch topic_parts_batch(const GPtrArray *parts, enum topic_action l
     return b;
 }
 
-/* Configs are announced first, because only they have retention limits, and a topic's first announcement sets them. */
+/* Registers config changes first, because they have retention limits, which count only in a topic's first entry. */
 void topic_parts_expect_review(const struct admin *a, const GPtrArray *parts)
 {
     AUTO_TOPIC_BATCH b = topic_parts_batch(parts, TOPIC_GROW);

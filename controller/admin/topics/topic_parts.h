@@ -1,6 +1,6 @@
 #pragma once
-/* Compares the topics of a document with the cluster. Each difference is a part of the write, which one of the
- * operations for a single topic carries out. */
+/* Compares the topics that a user has written, as to `.state/admin/topics`, with the cluster. Each difference becomes a
+ * "part": one operation (runner.h) that creates a topic, changes its config or adds partitions to it. */
 #include "controller/admin/topics/topic_batch.h"
 
 struct topic_part {
@@ -11,11 +11,11 @@ struct topic_part {
     struct creation creation;
     struct entity_update update;
     struct add_partitions growth;
-    struct alter_config alter; /* of `update` */
-    struct zstat seen;         /* of `growth` */
+    struct alter_config alter; /* the config write that `update.op` points to */
+    struct zstat seen;         /* the stat of the topic's znode, which `growth.seen` points to */
 
-    GString *preview; /* the part's clauses of the review */
-    bool takes;       /* as in struct review */
+    GString *preview; /* what the part would do, in words for the user */
+    bool takes;       /* The part takes something away, such as messages, or may do so. */
     int err;          /* The part is refused if this is not 0. */
     char *why;
 };
@@ -24,11 +24,12 @@ struct topic_part {
  * The prepare step has run only for the parts that change a config. This blocks, and refuses the plan if the current
  * state is unknown. The parts borrow `wanted`. */
 GPtrArray *topic_parts_find(const struct admin *a, const struct create_topic *wanted, size_t n, struct plan *plan);
-/* If `verdict` is a refusal, the part is refused for the same reason. */
+/* If `verdict` is a refusal, copies its errno and reason to the part that contains `change`. */
 void topic_part_copy_refusal(struct topic_change *change, const struct plan *verdict);
-/* Returns a batch of the parts that are not refused, up to the action `last`. */
+/* Returns a batch of the parts that are not refused and whose action is `last` or an earlier one. */
 struct topic_batch topic_parts_batch(const GPtrArray *parts, enum topic_action last);
-/* Calls usage_expect() for what the review steps of those parts will read. */
+/* Registers the topics whose usage (messages, groups) the previews of the parts will need. The same requests then read
+ * the usage of all these topics (usage.h). */
 void topic_parts_expect_review(const struct admin *a, const GPtrArray *parts);
-/* Sends and records parts that have passed their checks in an earlier write. It is in op_apply_topics.c. */
+/* Sends and logs parts that --apply has already checked. This function is in op_apply_topics.c. */
 void topic_parts_send(const struct admin *a, GPtrArray *parts, int32_t default_factor, struct plan *ret);

@@ -32,7 +32,7 @@ static GHashTable *find_stateful_groups(const struct topic_readers *r)
     return stateful;
 }
 
-/* A classic group has no type for Kafka Streams, so this also checks its client ids and the names of its topics. */
+/* Kafka Streams can run as a classic group, so this also checks the group's client ids and the names of its topics. */
 static bool is_streams_application(struct topic_readers *r, const struct group *g)
 {
     WIRE_FOREACH (m, g->members)
@@ -74,8 +74,8 @@ static struct topic_readers *read_readers(const struct admin *a)
     query_keep_warnings(q);
     if (!a->write->is_step)
         q->deadline_ms = monotonic_ms() + READING_MS;
-    /* Reading all groups of a live cluster is slow, and an application without state normally survives more partitions.
-     * So a write that nobody reviews does it only if some application may have state. */
+    /* On a live cluster, a write without a review lists the groups only if some Kafka Streams application may have
+     * state. Reading all groups is slow, and an application without state normally survives more partitions. */
     if (a->write->review || !q->kind.remote_brokers || may_have_streams_state(q))
         q->reader->list_groups(q, NULL, &r->groups);
     struct failure of_list = query_take_failure(q);

@@ -2,7 +2,7 @@
 /* Says who is affected if a topic gets more partitions. A write reads the groups only once. */
 #include "controller/admin/admin.h"
 
-/* Warns of the Kafka Streams applications that read the topic. After write_begin_step(), the review also gets all
+/* Warns of the Kafka Streams applications that read the topic. Under --diff and --apply, the review also lists the
  * groups that read it. On a live cluster this asks the brokers. It never refuses the plan. */
 void topic_readers_warn(const struct admin *a, const char *topic, struct plan *plan);
 

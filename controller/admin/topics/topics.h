@@ -1,5 +1,5 @@
 #pragma once
-/* The functions that creating topics and adding partitions share. op_create_topic.c implements most. */
+/* Functions shared by the operations that create topics and add partitions. Most are in op_create_topic.c. */
 #include "controller/admin/configs/configs.h"
 #include "controller/admin/writer.h"
 
@@ -8,7 +8,7 @@ struct creation {
     const struct create_topic *op;
     struct alter_config alter;
     struct entity_update config; /* unused without op->config */
-    struct bytes *assignment;    /* for the znode */
+    struct bytes *assignment;    /* the replica assignment to store in the topic's znode; NULL on kafka:// */
 };
 extern const struct operation topic_creation;
 void creation_init(struct creation *c, const struct create_topic *op);
@@ -44,7 +44,7 @@ enum { VALIDATE_VERSION = 1, DEFAULT_FACTOR_VERSION = 4 };
 /* Returns the default replication factor if the broker is too old to fill it in. Otherwise it returns 0, as it does
  * after refusing the plan. */
 int32_t topic_default_factor(const struct admin *a, struct plan *plan);
-/* `assignment` and `config` may be NULL. */
+/* Adds a topic to the CreateTopics request `r`. `assignment` and `config` may be NULL. */
 void topic_add_to_request(
         Request *r, const struct create_topic *op, const struct topic_assignment *assignment, GHashTable *config);
 
@@ -52,7 +52,7 @@ void topic_add_to_request(
 
 /* The operation that adds partitions to one topic. Its state is a struct add_partitions. */
 extern const struct operation topic_growth;
-/* Calls usage_expect() for what the review step of `topic_growth` will read. */
+/* Registers the topic if the preview of its new partitions needs its usage, which is then read in bulk (usage.h). */
 void partitions_expect_review(const struct admin *a, const char *topic);
 /* Returns a CreatePartitions request without topics. */
 Request *partitions_request(const struct admin *a, bool apply);

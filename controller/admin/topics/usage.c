@@ -114,7 +114,7 @@ void usage_expect(const struct admin *a, const struct usage *u)
     }
 }
 
-/* Returns the announced entry for the one topic of `u`, or NULL if there is none or `u` has other retention limits. */
+/* Returns the entry in `e` for the only topic of `u`, or NULL if there is none or `u` has other retention limits. */
 static const struct topic_usage *find_expected(const struct expected_usage *e, const struct usage *u)
 {
     gpointer index;
