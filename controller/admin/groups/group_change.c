@@ -62,7 +62,7 @@ struct made_group {
     char *name;
 };
 
-/* After the commit the tree has the group, so the mount no longer needs to remember it. */
+/* Drops the mount's own entry for the group if the transaction has committed, because the tree then has the group. */
 static void forget_if_committed(void *arg, enum txn_fate fate)
 {
     g_autofree struct made_group *g = arg;
@@ -78,8 +78,6 @@ void group_change_stores(const struct admin *a, const char *name, struct plan *p
     plan_on_end(plan, forget_if_committed, made_group);
 }
 
-/* ---- for -o confirm ---- */
-
 /* Returns the most messages that the group can skip. Without a valid offset, auto.offset.reset decides where it reads.
  * So an invalid old offset counts as the partition's start, and a deleted offset as its end. */
 static int64_t count_skipped(const struct target *t)
@@ -88,8 +86,8 @@ static int64_t count_skipped(const struct target *t)
     return MAX((t->offset < 0 ? t->end : target_highest(t)) - (valid ? t->committed : t->start), 0);
 }
 
-/* Returns whether the group may skip messages of a hosted topic without staged offsets. Such a topic counts as having
- * messages. */
+/* Returns whether the new offset may skip messages in a hosted topic whose start and end offsets are unknown. Such a
+ * topic is assumed to have messages. */
 static bool may_skip_uncounted(const struct target *t)
 {
     return t->position->kind != POSITION_EARLIEST &&
@@ -143,8 +141,6 @@ const char *group_change_rereads(const struct group_change *c)
     return query_format(c->query, "%s reads %s again", c->group->name, messages);
 }
 
-/* ---- undo ---- */
-
 static void append_lines_as_shell_words(GString *out, const GString *lines)
 {
     g_auto(GStrv) split = g_strsplit(lines->str, "\n", -1);
@@ -154,12 +150,13 @@ static void append_lines_as_shell_words(GString *out, const GString *lines)
     }
 }
 
-/* Each topic has its own undo step, because a write is refused whole if retention has passed one of its offsets. */
+/* Adds the command that restores one topic's old offsets to `.state/undo`. Each topic has its own command, because a
+ * write is refused whole if retention has passed one of its offsets. */
 static void undo_topic(const struct group_change *c, const target_list *targets, struct plan *plan)
 {
     struct query *q = c->query;
     const struct record *record = plan->record;
-    bool recreates = false; /* Kafka may delete a group with its last offset */
+    bool recreates = false; /* The undo needs a mkdir, because Kafka may delete a group with its last offset. */
     g_autoptr(GString) before = g_string_new(NULL), after = g_string_new(NULL), invalid = g_string_new(NULL);
     WIRE_FOREACH (t, *targets) {
         if (g_hash_table_size(record->done) > 0 && !g_hash_table_contains(record->done, target_name(q, t)))

@@ -1,11 +1,11 @@
 #pragma once
-/* The code that setting a group's offsets and deleting a group share. */
+/* Code shared by the operations that set a group's offsets and that delete a group. */
 #include "controller/admin/targets.h"
 #include "controller/admin/writer.h"
 
 struct group_change {
     struct query *query;
-    const char *name; /* of the group's directory */
+    const char *name; /* the name of the group's directory */
     struct group *group;
     const char *directory; /* relative to the mount's root */
     target_list targets;
@@ -21,7 +21,8 @@ void group_change_stores(const struct admin *a, const char *name, struct plan *p
 const char *group_change_skips(const struct group_change *c);
 /* Returns a phrase that says how many messages the group would read again, or NULL if there are none. */
 const char *group_change_rereads(const struct group_change *c);
-/* Adds the undo steps for the partitions that the record lists as done, or for all targets if it lists none. */
+/* Adds the commands that restore the old offsets to `.state/undo`: for the partitions in `plan->record->done`, or for
+ * all targets if that set is empty. */
 void group_change_undo(const struct group_change *c, struct plan *plan);
 
 #define ACTIVE_GROUP_ADVICE "the group has members: stop its consumers first"

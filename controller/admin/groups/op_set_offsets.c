@@ -29,9 +29,9 @@ static int32_t count_possible_positions(const struct inventory *v, const positio
     return n;
 }
 
-/* Returns whether the text is an export of topics whose names are numbers. The line `g,7,0,5` is either for group g and
- * topic 7, or for partition 7 of topic g, with a field that is ignored. The partitions that exist decide. If both
- * readings are possible, the text is not taken as an export. */
+/* Returns whether the text is a CSV export of several groups, with topics whose names are numbers. The line `g,7,0,5`
+ * is either for group g and topic 7, or for partition 7 of topic g, with a field that is ignored. This checks which of
+ * those partitions exist. If both readings are possible, the text is not taken as an export. */
 static bool is_numeric_export(struct query *q, const char *text, struct plan *plan)
 {
     g_autofree char *selected = NULL;
@@ -59,8 +59,8 @@ static bool is_numeric_export(struct query *q, const char *text, struct plan *pl
     return false;
 }
 
-/* Parses this group's positions. Returns false if it has refused the plan or there is nothing to do. An export of
- * several groups can arrive in several writes, of which only some have this group's lines. */
+/* Parses this group's lines. Returns false if it has refused the plan or there is nothing to do. An export of several
+ * groups can arrive in several writes, so a write without a line for this group is not always an error. */
 static bool parse(const struct admin *a, const struct setting *s, position_list *ret, struct plan *plan)
 {
     struct query *q = a->write->query;
@@ -114,15 +114,15 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
                 c->group->name);
 }
 
-static void validate(const struct admin *a, void *state, struct plan *plan)
+static void skip_if_unchanged(const struct admin *a, void *state, struct plan *plan)
 {
     const struct setting *s = state;
     if (s->change.targets.n == 0)
         plan->type = PLAN_NOTHING;
 }
 
-/* Adds the offsets that stay to the review. The writing program may have stopped at the line that was held, before the
- * lines for the other partitions. */
+/* Tells the preview which offsets of the group stay unchanged. A write that needs a confirmation fails at first, so the
+ * writing program may have stopped before it wrote the lines for the other partitions. */
 static void review_remaining_offsets(const struct group_change *c, struct review *review)
 {
     g_autoptr(GHashTable) changed = g_hash_table_new(g_str_hash, g_str_equal);
@@ -206,8 +206,8 @@ static void put_znodes(const struct admin *a, void *state, struct plan *plan)
 
 /* ---- as OffsetCommit and OffsetDelete ---- */
 
-/* The first FindCoordinator on a cluster creates __consumer_offsets, whose leaders then need a moment. Kafka does not
- * announce when they are ready, so this polls. */
+/* Repeats FindCoordinator until the new group has a coordinator. Returns false if it has refused the plan. The first
+ * such request on a cluster creates __consumer_offsets, whose leaders need a moment to become ready. */
 static bool await_coordinator(const struct admin *a, const struct group_change *c, struct plan *plan)
 {
     enum { PAUSE_US = 50000 };
@@ -259,7 +259,8 @@ static void send_to_coordinator(const struct admin *a, const struct group_change
 static void send_requests(const struct admin *a, void *state, struct plan *plan)
 {
     const struct group_change *c = &((struct setting *)state)->change;
-    g_autoptr(Request) commit = request_new(&OffsetCommitRequest_message, /* older ones expire or go to ZooKeeper */ 2);
+    /* Use at least version 2 of OffsetCommit. With older versions, the offsets expire or go to ZooKeeper. */
+    g_autoptr(Request) commit = request_new(&OffsetCommitRequest_message, 2);
     g_autoptr(Request) deletion = request_new(&OffsetDeleteRequest_message, 0);
     g_autoptr(GPtrArray) committed = g_ptr_array_new(), deleted = g_ptr_array_new();
     if (c->group->is_new && !await_coordinator(a, c, plan))
@@ -272,7 +273,8 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
     }
     send_to_coordinator(a, c, commit, committed, "this user needs the Read permission on the group", plan);
     send_to_coordinator(a, c, deletion, deleted, "this user needs the Delete permission on the group", plan);
-    /* Before Kafka 4, deleting a group's last offset also deletes the group. */
+    /* Drop what the mount remembers of the group. A new group now exists in the cluster. Before Kafka 4, deleting a
+     * group's last offset also deletes the group. */
     if ((c->group->is_new || deleted->len > 0) && plan->record->applied)
         forget_group(a->readers, c->name);
 }
@@ -281,12 +283,12 @@ void admin_set_offsets(const struct admin *a, const char *group, const char *tex
 {
     static const struct operation type = {.prepare = prepare,
             .review = review,
-            .znodes = {.validate = validate, .execute = put_znodes},
-            .requests = {.validate = validate, .execute = send_requests},
+            .znodes = {.validate = skip_if_unchanged, .execute = put_znodes},
+            .requests = {.validate = skip_if_unchanged, .execute = send_requests},
             .undo = undo,
             .in_brokers = true};
     admin_run(a, &type, &(struct setting){.change = {.query = a->write->query, .name = group}, .text = text}, ret);
-    /* A shell writes each line by itself, so what the user sees as one write can be refused halfway. */
+    /* Say so if earlier lines were applied. A shell writes each line by itself, so one command can fail halfway. */
     if (ret->type == PLAN_REFUSE && ret->err != EPERM && a->write->request->follows_lines)
         plan_refuse(ret, ret->err, "stopped after earlier lines were applied: %s", ret->reason);
 }
