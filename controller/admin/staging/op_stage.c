@@ -1,4 +1,5 @@
-/* Telling a hosted cluster which offsets and sizes to report. */
+/* Staging offsets and sizes, which means telling a hosted cluster to report them. A partition cannot be staged if it
+ * may hold "adopted" messages, which a real Kafka has left in its log. */
 #include <string.h>
 #include "controller/admin/staging/staged_lines.h"
 #include "controller/admin/staging/staging.h"
@@ -10,7 +11,7 @@ struct staging {
     const char *topic; /* the topic whose file is written; NULL if the file covers all topics */
     struct query *query;
     struct inventory inventory;
-    GHashTable *assignments; /* topic_cache_new() */
+    GHashTable *assignments; /* a cache of the topics' assignments, from topic_cache_new() */
     GHashTable *offsets;     /* struct partition_info -> struct staged_offsets, in the query's memory */
     GHashTable *sizes;       /* struct partition_info -> GArray of struct staged_size */
 };
@@ -20,8 +21,6 @@ static const char *name_of_kind(enum staged_kind kind)
     static const char *const names[] = {[STAGED_OFFSETS] = "offsets", [STAGED_SIZES] = "sizes"};
     return names[kind];
 }
-
-/* ---- one partition ---- */
 
 static void refuse_adopted(const struct staging *s, const char *topic, const struct partition_info *p)
 {
@@ -84,8 +83,6 @@ static bool stage_partition(struct staging *s, const struct staged_line *line, s
     return line->broker == ALL_BROKERS || partition_replica(p, line->broker);
 }
 
-/* ---- the lines ---- */
-
 static void stage_line(struct staging *s, const struct staged_line *line)
 {
     struct query *q = s->query;
@@ -115,7 +112,7 @@ static void stage_line(struct staging *s, const struct staged_line *line)
  * all logs of its topics. */
 static void keep_named_partitions(struct inventory *v, const staged_lines *lines)
 {
-    g_autoptr(GHashTable) named = g_hash_table_new(NULL, NULL); /* partitions, and topics with `*` */
+    g_autoptr(GHashTable) named = g_hash_table_new(NULL, NULL); /* the named partitions, and the topics to keep whole */
     WIRE_FOREACH (line, *lines) {
         struct topic_info *t = inventory_topic(v, line->topic);
         struct partition_info *p = topic_partition_info(t, line->partition);
@@ -152,10 +149,8 @@ static void stage_lines(struct staging *s, const staged_lines *lines)
         stage_line(s, &lines->items[k]);
 }
 
-/* ---- the steps ---- */
-
-/* Keeps the old milliseconds of a time that is written back, because the file shows only whole seconds. A line that
- * changes anything also removes the STAGED_CLONED mark, and its time then counts as the time of every message. */
+/* Stores a partition's offsets. A time that is written back keeps its old milliseconds, which the file does not show.
+ * Any change also deletes the STAGED_CLONED znode, so the time then applies to every message, not only the newest. */
 static void put_offsets(
         struct mirror *tree, const char *topic, int32_t partition, struct staged_offsets now, struct plan *plan)
 {

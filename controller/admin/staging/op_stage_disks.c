@@ -1,4 +1,4 @@
-/* Telling a hosted cluster how large its disks are, and how much of them is free. */
+/* Staging disks, which means telling a hosted cluster how large its disks are, and how much of them is free. */
 #include <errno.h>
 #include <string.h>
 #include "controller/admin/staging/staged_lines.h"
@@ -14,8 +14,7 @@ struct staging {
     GHashTable *lines; /* struct disk_info -> the last struct disk_line that names it */
 };
 
-/* Returns the path as parse_disk() would read it from the table: encoded, and with single spaces. The caller frees
- * it. */
+/* Returns the path in the form that a parsed line has: percent-encoded, with single spaces. The caller frees it. */
 static char *path_as_parsed(const char *path)
 {
     GString *text = g_string_new(NULL);
@@ -25,8 +24,8 @@ static char *path_as_parsed(const char *path)
     return g_strchomp(g_string_free(text, FALSE));
 }
 
-/* A relative path matches the end of the log dir's path, since `log.dirs` is often relative to the cluster
- * directory. */
+/* Returns whether `written` names this log dir. A relative path only has to match the end of the log dir's path, since
+ * `log.dirs` is often relative to the cluster directory. */
 static bool has_path(const struct disk_info *d, const char *written)
 {
     g_autofree char *shown = path_as_parsed(d->path);

@@ -1,4 +1,4 @@
-/* Telling a hosted cluster which members a group has. */
+/* Staging members, which means telling a hosted cluster which members a group has. */
 #include <errno.h>
 #include <string.h>
 #include "controller/admin/groups/group_change.h"
@@ -10,7 +10,7 @@
 #define LIVE_ADVICE "The members of this one are its running consumers"
 
 struct staging {
-    const char *name; /* of the group's directory */
+    const char *name; /* the name of the group's directory */
     const char *text;
     struct query *query;
     struct member_lines lines;
@@ -18,7 +18,7 @@ struct staging {
 };
 
 /* Returns the member's line in the `members` file, in the query's memory. */
-static const char *line_of(struct query *q, struct group_member *m)
+static const char *member_line(struct query *q, struct group_member *m)
 {
     g_autoptr(GString) line = g_string_new(NULL);
     group_append_members(&(struct group){.members = {.items = m, .n = 1}}, line);
@@ -51,14 +51,14 @@ static void add_change(struct staging *s, const struct group_member *m)
         add_existing_partitions(s->query, p, &changed->assigned);
 }
 
-/* Skips unchanged lines, so that the file can be written back even after one of its topics has been deleted. */
+/* Collects the members to store in `s->changed`. It skips the unchanged lines before the first change, so that the file
+ * can be written back even after one of its topics has been deleted. */
 static void find_changes(struct staging *s, const struct group *g)
 {
     WIRE_FOREACH (m, s->lines.members) {
         struct group_member *old = s->lines.removes_all ? NULL : group_find_member(&g->members, m->id);
-        bool is_unchanged = old && strcmp(line_of(s->query, old), line_of(s->query, m)) == 0;
-        /* After a changed line, an unchanged one counts too, because it can take a partition back from another
-         * member. */
+        bool is_unchanged = old && strcmp(member_line(s->query, old), member_line(s->query, m)) == 0;
+        /* Keep an unchanged line after a changed one, because it can take a partition back from another member. */
         if (!is_unchanged || s->changed.n > 0)
             add_change(s, m);
     }

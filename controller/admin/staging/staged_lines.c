@@ -5,7 +5,7 @@
 #include "controller/kafka/json.h"
 #include "fs/base/text.h"
 
-/* The files of `.state` print a time from the year 10000 on as unknown. */
+/* LAST_WRITE must be before this time, because the files of `.state` print any later time as unknown. */
 #define YEAR_10000_MS INT64_C(253402300800000)
 
 static bool is_unknown(const char *field)
@@ -18,8 +18,6 @@ static bool parse_number(const char *text, const char *name, int64_t *ret, char 
     return json_decimal(text, strlen(text), 0, INT64_MAX, ret) ||
            json_fail(ret_why, "%s must be a whole number from 0, in digits only, not \"%s\"", name, text_clip(text));
 }
-
-/* ---- offsets and sizes ---- */
 
 static bool parse_last_write(const char *text, int64_t *ret_ms, char **ret_why)
 {
@@ -101,9 +99,7 @@ bool staged_lines_parse(
     return true;
 }
 
-/* ---- disks ---- */
-
-/* The number of fields before a comment. */
+/* Returns the number of fields before the first one that begins with `#`. */
 static guint count_fields(const char *const *field, guint n)
 {
     guint used = 0;
@@ -116,7 +112,8 @@ static guint count_fields(const char *const *field, guint n)
 static bool parse_text(struct arena *memory, const char *field, const char *name, const char **ret, char **ret_why)
 {
     g_autofree char *text = is_unknown(field) ? g_strdup("") : decode_percent(field);
-    /* A field has a blank only if a comma in the first field has been taken for the separator. */
+    /* Reject a space or tab. A field has one only if the line's first field had an unescaped comma, which makes
+     * line_parse() split the line at commas. */
     if (!text || strpbrk(field, " \t"))
         return json_fail(ret_why, "%s must be UTF-8, with %%25 for %%, %%20 for a space and %%2C for a comma", name);
     *ret = arena_text(memory, text, strlen(text));
@@ -163,8 +160,6 @@ bool disk_lines_parse(struct arena *memory, const char *text, disk_lines *ret, c
     return lines_parse(memory, text, parse_disk, ret, ret_why);
 }
 
-/* ---- members ---- */
-
 static bool parse_assigned_partition(struct arena *memory, char *name, group_partitions *list, char **ret_why)
 {
     char *dash = strrchr(name, '-');
@@ -179,7 +174,7 @@ static bool parse_assigned_partition(struct arena *memory, char *name, group_par
     return true;
 }
 
-/* Partitions may be separated by commas, spaces or both. Quotes are ignored, because spreadsheets add them. */
+/* Parses a member's partitions, separated by commas, spaces or both. It ignores quotes, which spreadsheets add. */
 static bool parse_assignment(
         struct arena *memory, const char *const *field, guint n, group_partitions *ret, char **ret_why)
 {

@@ -10,13 +10,13 @@
 struct staged_line {
     const char *topic;
     int32_t partition, broker;     /* may be ALL_PARTITIONS and ALL_BROKERS; offsets are for ALL_BROKERS */
-    struct staged_offsets offsets; /* STAGED_OFFSETS */
-    int64_t bytes;                 /* STAGED_SIZES */
+    struct staged_offsets offsets; /* set only for STAGED_OFFSETS */
+    int64_t bytes;                 /* the replica's size; set only for STAGED_SIZES */
     bool has_more;                 /* fields follow BYTES, as in "5 GB" or "1 000" */
 };
 typedef WIRE_ARRAY(struct staged_line) staged_lines;
 
-/* Leaves out the lines whose numbers are unknown (`-`), and those that a later line replaces. */
+/* Parses offsets or sizes. It leaves out the lines with `-` for their numbers, and those that a later line replaces. */
 bool staged_lines_parse(
         struct arena *memory, enum staged_kind kind, const char *text, staged_lines *ret, char **ret_why);
 
@@ -29,7 +29,7 @@ struct disk_line {
 };
 typedef WIRE_ARRAY(struct disk_line) disk_lines;
 
-/* Leaves out the lines whose numbers are unknown. */
+/* Parses lines of BROKER BYTES FREE TOTAL [PATH]. It leaves out those with `-` for both FREE and TOTAL. */
 bool disk_lines_parse(struct arena *memory, const char *text, disk_lines *ret, char **ret_why);
 
 /* ---- `groups/G/members` ---- */

@@ -12,13 +12,13 @@ bool staging_refuses_live(const struct admin *a, const char *what, const char *a
     return is_remote;
 }
 
-static void validate(const struct admin *a, void *state, struct plan *plan)
+static void skip_if_unchanged(const struct admin *a, void *state, struct plan *plan)
 {
     if (plan->txn->n_ops == 0)
         plan->type = PLAN_NOTHING;
 }
 
-/* Staged values are not undone, because they set up a rehearsal in which the user may want to run the undo script. */
+/* Records the change without an undo, because staged values set up a rehearsal that may include the undo script. */
 static void undo(const struct admin *a, void *state, struct plan *plan)
 {
     undo_nothing(plan, "staged values stay");
@@ -33,7 +33,7 @@ void staging_run(const struct admin *a, operation_step *prepare, operation_step 
 {
     const struct operation type = {.prepare = prepare,
             .review = review,
-            .znodes = {.validate = validate, .execute = keep_transaction},
+            .znodes = {.validate = skip_if_unchanged, .execute = keep_transaction},
             .requests = {.execute = keep_transaction},
             .undo = undo};
     admin_run(a, &type, state, ret);
