@@ -6,9 +6,9 @@
 
 struct proposal {
     const struct config_entity *entity;
-    const GPtrArray *changed; /* keys; one that `config` lacks is removed */
+    const GPtrArray *changed; /* the keys to send; a key that `config` lacks is removed */
     GHashTable *config;
-    bool apply; /* otherwise the broker only validates */
+    bool apply; /* if false, the broker only validates the change */
 };
 
 /* Returns an IncrementalAlterConfigs or AlterClientQuotas request, which borrows the keys and values. */

@@ -21,14 +21,14 @@ struct judgement {
     GHashTable *after;
     GPtrArray *changed; /* keys */
     struct effective *effective;
-    struct usage usage; /* of the topics for which a value gets worse */
+    struct usage usage; /* the messages and groups of the topics for which a value gets worse */
     GArray *harms;      /* struct harm, one for each topic in `usage` */
 };
 
 /* How the write makes the protected keys (protected_keys.h) of one topic worse. */
 struct harm {
     struct shift shifts[N_PROTECTED_KEYS];
-    bool expires;   /* a key that removes messages gets worse */
+    bool expires;   /* a key changes so that Kafka may remove more messages */
     bool lowers;    /* some value is known to get worse; otherwise the old or the new one is unknown */
     bool compacts;  /* compaction begins, and Kafka then refuses messages without a key */
     bool unbounded; /* any message may be removed, by compaction or under a limit that is unknown */
@@ -132,7 +132,7 @@ static void add_harmed_by_broker(struct judgement *j, const bool *concerned)
             add_if_harmed(j, topics->pdata[i], concerned);
 }
 
-/* Fills in the harms, and the topics whose usage must be read. */
+/* Adds each topic for which a protected key gets worse to `j->harms` and `j->usage`. */
 static void find_harmed(struct judgement *j)
 {
     const struct config_entity *e = &j->update->entity;
@@ -145,7 +145,7 @@ static void find_harmed(struct judgement *j)
         add_harmed_by_broker(j, concerned);
     else if (any)
         add_if_harmed(j, e->name, concerned);
-    /* With CONFIRM_ALL, the groups of empty topics are read too. No other mode holds a write for an empty topic. */
+    /* Only CONFIRM_ALL holds a write for an empty topic, so only that mode reads the groups of empty topics too. */
     for (guint i = 0; j->admin->write->review->mode == CONFIRM_ALL && i < j->harms->len; i++)
         if (g_array_index(j->harms, struct harm, i).expires)
             j->usage.detail = USAGE_GROUPS;
@@ -165,8 +165,8 @@ static void free_text(void *text)
     g_string_free(text, TRUE);
 }
 
-/* Returns whether the topic is marked for deletion or gone. The review of a broker's config binds no facts about such a
- * topic, because an earlier write of the same confirmation may be deleting it. */
+/* Returns whether the topic is marked for deletion or gone. The confirmation of a broker's config compares no facts
+ * about such a topic, because an earlier write of the same confirmation may be deleting it. */
 static bool is_being_deleted(struct mirror *m, const char *topic)
 {
     return lookup_topic_is_marked(m, topic) || !lookup_topic_exists(m, topic);
@@ -212,8 +212,8 @@ static void describe_worse_values(struct judgement *j)
                 ((GString *)g_hash_table_lookup(topics, texts->pdata[i]))->str);
 }
 
-/* Returns the words that say for how long the count of expiring messages is valid. Under a size limit that is only now,
- * because it is unknown how fast a partition will grow. */
+/* Returns the end of the phrase "N messages expire", such as "within 15 minutes". With only a size limit, the count is
+ * valid only now, because it is unknown how fast a partition will grow. */
 static char *expiry_period_text(const struct usage *u)
 {
     bool by_age = false, by_size = false;
@@ -240,7 +240,7 @@ static void describe_last_expiry(const struct judgement *j)
         is_known &= t->last_write_ms >= 0;
         last_ms = MAX(last_ms, add_saturating(t->last_write_ms >= 0 ? t->last_write_ms : now_ms, t->retention_ms));
     }
-    if (last_ms < 0 || last_ms - now_ms > THOUSAND_YEARS_MS) /* People write such a value to mean "forever". */
+    if (last_ms < 0 || last_ms - now_ms > THOUSAND_YEARS_MS) /* Such a retention means "forever". */
         return;
     g_autoptr(GString) when = g_string_new(NULL);
     g_autofree char *wait = is_known ? units_age(now_ms - last_ms) : units_duration(last_ms - now_ms);
@@ -351,7 +351,8 @@ static void describe_change(const struct judgement *j, const char *key, const ch
     review_change(j->admin->write->review, "%s %s -> %s", name, now, then);
 }
 
-/* Replacing or removing a secret counts as a loss, because neither the record nor the undo script has the old value. */
+/* Adds each key of `j->changed` to the preview. Replacing or removing a secret counts as a loss, because neither the
+ * log nor the undo script has the old value. */
 static void describe_keys(const struct judgement *j)
 {
     const struct config_entity *e = &j->update->entity;
@@ -419,15 +420,13 @@ static void review_changes(const struct admin *a, const struct entity_update *u,
     end_judgement(&j);
 }
 
-/* ---- the step ---- */
-
-/* Binds the key's old and new value. It also appends the new value to `series`, which identifies the writes that one
- * answer to -i can confirm together (review_series()). */
+/* Makes a confirmation fail if the key's old or new value differs from the preview's. It also appends the new value to
+ * `series`. Under -i, one answer can approve all writes for which that text is equal. */
 static void bind_key(const struct entity_update *u, const char *key, struct review *r, GString *series)
 {
     const char *old = g_hash_table_lookup(u->before, key), *value = g_hash_table_lookup(u->after, key);
     const struct credential *credential = config_credential(u->op, key);
-    if (credential) /* the stored form gets a new salt each time the write is planned */
+    if (credential) /* Use the fingerprint, because the stored form gets a new salt each time it is computed. */
         value = credential->fingerprint;
     g_string_append_printf(
             series, "\n%zu %s %zd %s", strlen(key), key, value ? (ssize_t)strlen(value) : -1, value ? value : "");
@@ -461,8 +460,8 @@ static bool is_held_without_removals(const struct admin *a, const struct entity_
     return review_holds(&trial, /* refused= */ false);
 }
 
-/* Shows the resulting keys. The writing program may have stopped at the line that was held, and `>` removes the keys
- * that were not written. */
+/* Adds all resulting keys to the preview. A program that writes line by line may have stopped when this write was held,
+ * and the shell's `>` redirection removes every key that the program has not written. */
 static void describe_result(const struct entity_update *u, struct review *r)
 {
     g_autoptr(GPtrArray) keys = text_sorted_keys(u->after);
@@ -482,7 +481,7 @@ static void describe_result(const struct entity_update *u, struct review *r)
 }
 
 /* Returns whether the config is a broker's or a default, and so applies to everyone. With -i, such a write always gets
- * its own prompt, because a loop over all users also reaches the default. */
+ * its own prompt, because a shell loop over all users' files also writes the default user's. */
 static bool has_wide_effect(const struct config_entity *e)
 {
     return e->kind == ENTITY_BROKER || g_strcmp0(e->name, ENTITY_DEFAULT) == 0 ||

@@ -35,7 +35,8 @@ static void require_pair(GString *condition, const char *file, const char *key, 
     undo_require(condition, value ? "has" : "lacks", file, text->str);
 }
 
-/* Adding or removing an override is harmless only while the dynamic broker defaults that it hides stay the same. */
+/* Adds the condition that the dynamic broker defaults of the key still have their current values. Adding or removing an
+ * override is harmless only while they do. */
 static void require_same_fallback(GString *condition, struct mirror *m, const struct entity_update *u, const char *key)
 {
     const char *broker_key = protected_fallback_key(&u->entity, key);
@@ -66,7 +67,7 @@ static const char *why_not_restorable(const struct entity_update *u, const char 
     return NULL;
 }
 
-/* Matches the broker keys that decide who can connect. There is no way to tell which of two values is stricter. */
+/* Returns whether this broker key decides who can connect. It is unknown which of two such values is stricter. */
 static bool controls_access(const struct entity_update *u, const char *key)
 {
     return u->entity.kind == ENTITY_BROKER &&
@@ -93,7 +94,7 @@ static bool is_throttle(const char *key)
 }
 
 /* Records the step that gives the key the value `old`, or removes it if that is NULL. */
-static void restore_key(
+static void add_restore_step(
         const struct admin *a, const struct entity_update *u, const char *key, const char *old, struct plan *plan)
 {
     const char *now = g_hash_table_lookup(u->after, key);
@@ -126,8 +127,8 @@ static void restore_key(
 
 /* ---- consecutive writes of one key ---- */
 
-/* Returns a digest of the config and of the topic's identity. The digest must stay the same when brokers describe the
- * config, so it has each value in the form that they print, and no secret. */
+/* Returns a digest of the config and of the topic's identity. It has each value as brokers print it, and no secret, so
+ * that it stays the same when the config is read back from the brokers. */
 static char *state_digest(const struct admin *a, const struct entity_update *u, GHashTable *config)
 {
     struct zstat stat = {0};
@@ -157,18 +158,18 @@ static char *merged_undo_lines(const struct admin *a, const struct entity_update
     if (g_strcmp0(first, g_hash_table_lookup(u->after, key)) == 0)
         undo_nothing(&scratch, same);
     else
-        restore_key(a, u, key, first, &scratch);
+        add_restore_step(a, u, key, first, &scratch);
     return g_steal_pointer(&record.steps);
 }
 
-/* The log gets the command that reverts this write alone. The script goes back to the value before all consecutive
- * writes of the key. The steps of other configs can depend on a broker's value, so a broker's writes are merged only
- * if no other config was written between them. */
+/* Records how to undo the change of one key. The log gets the command that reverts this write alone. The undo script
+ * merges consecutive writes of the key into one step, which restores the value before the first. A broker's writes are
+ * merged only if no other config was written between them, because that config's step may test the broker's value. */
 static void undo_key(const struct admin *a, const struct entity_update *u, const char *key, struct plan *plan)
 {
     __attribute__((cleanup(record_forget_undo))) struct record own = {0};
     const char *old = g_hash_table_lookup(u->before, key);
-    restore_key(a, u, key, old, &(struct plan){.record = &own});
+    add_restore_step(a, u, key, old, &(struct plan){.record = &own});
     g_autofree char *state = state_digest(a, u, u->before), *first = NULL;
     bool may_merge = !is_throttle(key) && !protected_is_secret(&u->entity, key);
     bool merges =
@@ -203,8 +204,8 @@ static guint restore_next(const struct entity_update *u, const GPtrArray *keys, 
     }
 }
 
-/* A listener's keys are valid only together, so they must be restored in one write of the whole config. Returns false
- * if fewer than two keys that control access have changed, or if the command would show a secret. */
+/* Records one command that writes the whole old config, because a listener's keys are valid only together. Returns
+ * false instead if fewer than two keys that control access have changed, or if the command would show a secret. */
 static bool undo_as_document(const struct entity_update *u, const GPtrArray *changed, struct plan *plan)
 {
     g_autoptr(GPtrArray) old_keys = text_sorted_keys(u->before);
@@ -222,8 +223,8 @@ static bool undo_as_document(const struct entity_update *u, const GPtrArray *cha
     return true;
 }
 
-/* Returns the keys whose values have changed. A value that is only spelled differently counts only if the condition of
- * an older step in the undo script tests for the old spelling. */
+/* Returns the keys whose values have changed. A value that is only spelled differently counts only if an older step of
+ * the undo script runs on the condition that the file has the old spelling. */
 static GPtrArray *keys_to_restore(const struct admin *a, const struct entity_update *u)
 {
     GPtrArray *keys = config_changed_keys(u->before, u->after);

@@ -30,7 +30,8 @@ void config_warn_of_reverts(const struct admin *a, const struct entity_update *u
     }
 }
 
-/* In ZooKeeper mode, a move that was requested from the controller shows only in the topic's assignment. */
+/* Checks both the topic's assignment and `listing`, the data of /admin/reassign_partitions. In ZooKeeper mode, a move
+ * that was requested from the controller shows only in the assignment. */
 static bool is_moving(struct mirror *m, const char *topic, const struct bytes *listing)
 {
     g_autoptr(TopicAssignment) t = topic_assignment_read(m, topic, NULL);
@@ -93,7 +94,7 @@ void config_warn_of_throttles(const struct admin *a, const struct entity_update 
 {
     if (!a->write->request) /* A client of the hosted brokers gets no warnings. */
         return;
-    /* An incomplete file (validate_only) is checked only if it can be held, since it then becomes the whole value. */
+    /* Check a half-written file (validate_only) only if -o confirm may hold it, and so apply it as it is. */
     if (u->entity.kind == ENTITY_TOPIC && (!u->op->validate_only || a->write->review))
         warn_of_dropped_throttle(a, u, plan);
     else if (u->entity.kind == ENTITY_BROKER)

@@ -11,8 +11,8 @@ struct entity_update {
     struct tree_node node;
     GHashTable *before, *after; /* char* -> char* */
     struct bytes *value;        /* `after` as the znode's data; NULL if the znode is removed */
-    /* `before` comes from a broker's response. So its values are valid, and a user's directory disappears with its last
-     * key. */
+    /* True if `before` comes from a broker's response, and not from a znode. Its values are then valid, and a user's
+     * directory disappears with its last key. */
     bool described;
     bool is_accepted; /* live brokers have validated `after` already */
     bool is_part;     /* the change comes from a document of many topics, and not from a write to its own file */
@@ -23,18 +23,14 @@ void entity_update_clear(struct entity_update *u);
  * with `op` set. */
 operation_step config_prepare, config_guard, config_check_for_znodes, config_put_znode;
 extern const struct operation config_alteration;
-/* These two are for a caller that sends the request itself. The first calls last_reads_begin_write(). The second
- * returns whether the tree shows the write, except for the keys that it adds to `unshown` (unshown_keys.h). */
+/* For a caller that sends the request itself: notes that the coming change is this mount's own (last_reads.h). */
 operation_step config_begin_write;
+/* Returns whether the tree shows the write, except for the keys that it adds to `unshown` (unshown_keys.h). */
 bool config_is_shown(const struct admin *a, const struct entity_update *u, GHashTable *unshown, struct plan *plan);
 
-/* ---- config_review.c ---- */
-
 operation_step config_review;
-/* Announces the topics whose usage config_review() will read, so that one read serves many topics (usage.h). */
+/* Notes the topics whose messages and groups config_review() will read, so that one read serves many (usage.h). */
 void config_expect_review(const struct admin *a, const struct entity_update *u);
-
-/* ---- config_undo.c ---- */
 
 /* Returns the shell command that sets the key, or removes it if `value` is NULL. The caller frees it. */
 char *config_command(const struct entity_update *u, const char *key, const char *value);

@@ -22,7 +22,7 @@ struct topic {
     GArray *hosts;              /* int32_t: the brokers that hold the topic, each once */
     const char *name;
     bool was_described;
-    const struct DescribeConfigsResponse *described; /* settings_of_topic() */
+    const struct DescribeConfigsResponse *described; /* the topic's effective config, once `was_described` */
 };
 
 struct effective {
@@ -36,7 +36,7 @@ struct effective {
     bool has_defaults;     /* the tree's broker settings have been read again */
     char *no_defaults;     /* why that read has failed */
     int no_defaults_err;
-    GArray *deciding; /* unclean_deciding_brokers(); NULL: not read yet */
+    GArray *deciding; /* the brokers (int32_t) that can become the controller; NULL until they are read */
     char *unknown;
 };
 
@@ -137,7 +137,7 @@ static void read_inherited(struct effective *e, const struct config_def *def, in
     }
 }
 
-/* Sends the requests without waiting, so that they overlap with rereading the tree's broker settings. */
+/* Asks the brokers for their settings without waiting, so that the tree can be read again in the meantime. */
 static void ask_brokers(const struct effective *e, const char *key, const GArray *brokers)
 {
     if (config_def_find(config_release(&e->admin->dialect)->topic, key)->synonyms)
@@ -256,7 +256,7 @@ static struct shift worst_shift(struct effective *e, const struct protected_key 
         return own;
     if (now && then)
         return strcmp(now, then) == 0 ? own : mark_if_worse(e, k, own);
-    if (then && !protected_is_worse(&e->admin->dialect, k, NULL, then)) /* no broker needs to be asked */
+    if (then && !protected_is_worse(&e->admin->dialect, k, NULL, then)) /* No default is safer than `then`. */
         return own;
     if (brokers->len == 0) {
         note_unknown(e, "no broker is registered");
@@ -287,8 +287,8 @@ static struct shift worst_shift(struct effective *e, const struct protected_key 
     return raises_minimum ? rise : worst;
 }
 
-/* For unclean elections the controller's default counts, whichever brokers hold the topic. If the controllers cannot be
- * asked, the defaults of the topic's brokers are used instead. */
+/* Returns the worst change of unclean.leader.election.enable. It also checks the controller's default, which counts no
+ * matter which brokers hold the topic. If the controllers cannot be asked, only the brokers' defaults are used. */
 static struct shift unclean_shift(
         struct effective *e, const struct protected_key *k, struct topic *t, const char *now, const char *then)
 {
@@ -350,7 +350,7 @@ const char *effective_default(struct effective *e, const char *topic, const char
     g_autoptr(GArray) running = g_array_new(FALSE, FALSE, sizeof(int32_t));
     const char *value = NULL;
     if (!config_def_find(config_release(&e->admin->dialect)->topic, key) || strcmp(key, UNCLEAN) == 0)
-        return NULL; /* The controllers decide on unclean elections. */
+        return NULL; /* The key is unknown, or it is UNCLEAN, for which the controllers' default counts. */
     for (guint b = 0; b < hosts->len; b++)
         if (lookup_is_registered(e->admin->mirror, g_array_index(hosts, int32_t, b)))
             g_array_append_val(running, g_array_index(hosts, int32_t, b));

@@ -25,14 +25,14 @@ struct shift {
 };
 /* Brokers can have different defaults, so this returns the worst change on any broker that holds the topic. */
 struct shift effective_shift(struct effective *e, const char *topic, const struct protected_key *k);
-/* Like effective_shift(), for a topic without overrides on any broker. It stands for the topics that the tree may
+/* Returns the worst change on any broker for a topic without overrides. That is the effect on topics that the tree may
  * lack. */
 struct shift effective_default_shift(struct effective *e, const struct protected_key *k);
 /* Returns the values (char*, NULL if unknown) that the key has after the write on the brokers that hold the topic. The
  * array is never empty. */
 GPtrArray *effective_values(struct effective *e, const char *topic, const char *key);
-/* Returns the default that the topic's running brokers have for the key. Returns NULL if they differ or one does not
- * report it, which does not affect effective_unknown(). */
+/* Returns the default that the topic's running brokers have for the key, or NULL if they differ or one does not report
+ * it. This function never sets the reason that effective_unknown() returns. */
 const char *effective_default(struct effective *e, const char *topic, const char *key);
 /* Returns whether the topic's cleanup.policy contains `policy` after the write. An unknown policy counts as true. */
 bool effective_has_policy(struct effective *e, const char *topic, const char *policy);

@@ -32,9 +32,8 @@ static int check_quotas(const struct entity_update *u, char **ret_why)
     return 0;
 }
 
-/* ---- topics, as in Kafka's LogConfig.validate ---- */
-
-/* A clone may lack the brokers' properties, so an existing topic with Tiered Storage also shows that it is enabled. */
+/* Returns whether the broker's properties enable Tiered Storage, or some topic already uses it. A topic counts because
+ * a clone of a cluster may lack the brokers' properties. */
 static bool has_tiered_storage(const struct admin *a, int32_t broker)
 {
     g_autofree char *enabled = a->brokers.file_value(a->brokers.ctx, broker, "remote.log.storage.system.enable");
@@ -90,6 +89,7 @@ static bool turns_on(const struct entity_update *u, bool whole, const char *key)
     return requirements_is_true(u->after, key) && (whole || !requirements_is_true(u->before, key));
 }
 
+/* Makes the checks of Kafka's LogConfig.validate. */
 static int check_topic(const struct admin *a, const struct entity_update *u, const int32_t *asked, char **ret_why)
 {
     static const char *const kraft_keys[] = {"remote.log.copy.disable", "remote.log.delete.on.disable"};

@@ -14,13 +14,13 @@ bool min_isr_is_repeated(const struct entity_update *u)
 
 static bool changes_min_isr(const struct entity_update *u)
 {
-    /* With validate_only the file may be incomplete, so a later line may still set the key. */
+    /* A missing key is no removal while the file is half-written (validate_only), since a later line may set it. */
     if (!g_hash_table_contains(u->after, MIN_ISR))
         return g_hash_table_contains(u->before, MIN_ISR) && !u->op->validate_only;
     return !min_isr_is_repeated(u);
 }
 
-/* Finding the feature's name is enough, because brokers list only the features that are enabled. */
+/* Searches /feature only for the feature's name, because brokers list only the features that are enabled. */
 static bool has_eligible_leaders_feature(struct mirror *m)
 {
     g_autoptr(Bytes) features = lookup_data(m, "/feature");
@@ -96,8 +96,8 @@ static void check_offline(const struct admin *a, const struct entity_update *u, 
     bool of_topic = u->entity.kind == ENTITY_TOPIC;
     if (!has_eligible_leaders_feature(a->mirror))
         return;
-    /* The topic has just been read with its config, so its offline partitions are known. The eligible leaders need a
-     * read of all topics, which is skipped if none is offline. */
+    /* For a topic, return early if none of its partitions is offline, which is known because the topic has just been
+     * read with its config. That saves the read of all topics that finds the eligible leaders. */
     g_autoptr(GPtrArray) offline = of_topic ? find_offline(a->mirror, &u->entity, /* recoverable= */ false) : NULL;
     g_autofree char *why = NULL;
     if (offline && offline->len == 0)

@@ -114,7 +114,7 @@ static void merge_edits(const struct admin *a, struct entity_update *u, struct p
     u->path = op->path;
     u->before = config_pairs(u->node.now);
     u->after = config_merge(&u->entity, u->before, op);
-    /* A repeated value is not sent (min_isr.h), so the old spelling of the number stays. */
+    /* An unchanged min.insync.replicas is not sent (min_isr.h), so keep the old spelling of the number. */
     if (admin_kind(a).polled && min_isr_is_repeated(u))
         g_hash_table_replace(u->after, g_strdup(MIN_ISR), g_strdup(g_hash_table_lookup(u->before, MIN_ISR)));
     if (u->entity.kind == ENTITY_BROKER)
@@ -184,8 +184,8 @@ static int guard_protected_keys(const struct admin *a, struct entity_update *u, 
     return 0;
 }
 
-/* `sed -i` writes back the values that it has read. A polled tree can be stale, so that could undo another client's
- * change to a safer value. */
+/* Refuses a write that sets a protected key back to the value that a stale tree showed, if that may be less safe. A
+ * tool such as `sed -i` writes back the values that it has read, and could otherwise undo another client's change. */
 static void refuse_stale_value(const struct entity_update *u, struct plan *plan)
 {
     g_autoptr(GHashTable) stale = config_pairs(u->node.shown);
@@ -201,7 +201,7 @@ static void refuse_stale_value(const struct entity_update *u, struct plan *plan)
         plan_refuse(plan, EBUSY,
                 "another client has changed %s since the last poll: read the file again. To set the old value: %s", key,
                 command);
-        plan->refusal = REFUSAL_FINAL; /* A retry must fail too, but would pass on the refreshed tree. */
+        plan->refusal = REFUSAL_FINAL; /* Fail a retry too, which would pass now that the tree is fresh. */
         return;
     }
 }
@@ -232,7 +232,7 @@ void config_guard(const struct admin *a, void *state, struct plan *plan)
 
 /* ---- as a znode ---- */
 
-/* Brokers ignore a password that they have not encrypted, and it stops a migration to KRaft. */
+/* Refuses a password that no broker has encrypted. Brokers would ignore it, and it would stop a migration to KRaft. */
 static int refuse_password(const struct admin *a, const struct entity_update *u, const char *key, char **ret_why)
 {
     bool is_copy = saved_secret_is_placeholder(&u->entity, key, g_hash_table_lookup(u->after, key));
@@ -255,7 +255,7 @@ static int validate_on_brokers(const struct admin *a, const struct entity_update
         if (def && def->type == TYPE_PASSWORD && value && !dynamic_broker_password_encoded(value))
             return refuse_password(a, u, key, ret_why);
         if (def && (def->rule == RULE_SCRAM || (def->type == TYPE_PASSWORD && value)))
-            g_ptr_array_remove_index(keys, i); /* requests do not take the stored form of a secret */
+            g_ptr_array_remove_index(keys, i); /* Requests cannot carry a secret's stored form, so skip the key. */
         else if (!old || config_entity_parse_value(e, key, old, NULL, NULL) == 0)
             only_repairs = false;
     }
@@ -336,8 +336,8 @@ static void check_for_znodes(const struct admin *a, void *state, struct plan *pl
         warn_of_missing_topic(a, u, plan);
 }
 
-/* Some checks are skipped for an incomplete file (validate_only). If that write is held, its lines become the whole
- * value, so the checks are made here. */
+/* Adds the warnings that a write would give only when it is executed, so that the preview of -o confirm shows them.
+ * That includes the checks that skip a half-written file (validate_only), because such a file is held as it is. */
 static void foresee_for_znodes(const struct admin *a, void *state, struct plan *plan)
 {
     const struct entity_update *u = state;
@@ -373,7 +373,7 @@ static int8_t scram_mechanism(const struct entity_update *u, const char *key)
     return (int8_t)(u->entity.kind == ENTITY_USER ? credential_mechanism(key) : 0);
 }
 
-/* Only the keys that the write names or changes are sent. */
+/* Returns the keys that the write names or changes, except a min.insync.replicas that stays the same (min_isr.h). */
 static GPtrArray *keys_to_send(const struct entity_update *u)
 {
     if (u->op->scope != SCOPE_KEYS)
@@ -403,7 +403,7 @@ static void check_key(const struct admin *a, const struct entity_update *u, cons
     }
 }
 
-/* A broker's own config must be sent to that broker. */
+/* Returns the broker's id for a broker's own config, which must be sent to that broker, and otherwise TO_CONTROLLER. */
 static int32_t destination_broker(const struct entity_update *u)
 {
     int32_t broker;
@@ -461,7 +461,7 @@ static void check_for_requests(const struct admin *a, void *state, struct plan *
         plan->type = PLAN_NOTHING;
 }
 
-/* Makes the checks that were skipped for an incomplete file, like foresee_for_znodes(). */
+/* Makes the checks that skip a half-written file (validate_only), because -o confirm is about to hold it as it is. */
 static void foresee_for_requests(const struct admin *a, void *state, struct plan *plan)
 {
     const struct entity_update *u = state;
@@ -472,7 +472,7 @@ static void foresee_for_requests(const struct admin *a, void *state, struct plan
     min_isr_check_dropped(a, u, plan);
 }
 
-/* Each credential needs its own request, because Kafka accepts only one change for a user in a request. */
+/* Sets or deletes one credential in its own request, because Kafka accepts only one change of a user in a request. */
 static void send_credential(const struct admin *a, const struct entity_update *u, const char *key, struct plan *plan)
 {
     const struct credential *credential = config_credential(u->op, key);
@@ -488,7 +488,7 @@ struct awaited_update {
     const struct admin *admin;
     const struct entity_update *update;
     struct plan *plan;
-    GHashTable *unshown; /* the keys that are no longer waited for */
+    GHashTable *unshown; /* keys that the cluster accepts but never shows, so they are not waited for */
 };
 
 /* A key counts as shown once it differs from its old value, because a broker may print the new value in another form. A

@@ -8,7 +8,7 @@
 #include "controller/readers/settings.h"
 #include "controller/readers/unclean.h"
 
-/* ---- which of two values is worse; both are as Kafka prints them ---- */
+/* The next four functions return whether `then` is worse than `now`. Both values are as Kafka prints them. */
 
 /* A negative value means no limit. */
 static bool is_lower(const char *now, const char *then)
@@ -95,8 +95,6 @@ bool protected_is_secret(const struct config_entity *e, const char *key)
     const struct config_def *def = config_entity_def(e, key);
     return def ? config_def_is_secret(def) : e->kind == ENTITY_BROKER || e->kind == ENTITY_USER;
 }
-
-/* ---- fallbacks ---- */
 
 /* Adds this broker's fallback values to `values`. Returns NULL, or the reason why they are unknown. */
 static char *add_fallbacks(const struct admin *a, const struct config_entity *e, const struct protected_key *k,
@@ -189,7 +187,7 @@ bool protected_value_is_worse_than_default(
         const struct admin *a, const struct config_entity *e, const char *key, const char *value)
 {
     const struct protected_key *k = find_key(e, key);
-    if (!k || (k->is_worse == is_lower && strcmp(value, "-1") == 0)) /* No fallback keeps more than -1. */
+    if (!k || (k->is_worse == is_lower && strcmp(value, "-1") == 0)) /* -1 means no limit, so it is safest. */
         return false;
     g_autoptr(GPtrArray) fallbacks = g_ptr_array_new_with_free_func(g_free);
     g_autofree char *unknown = find_fallbacks(a, e, k, fallbacks);

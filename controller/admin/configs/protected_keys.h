@@ -4,14 +4,15 @@
  * override. */
 #include "controller/admin/admin.h"
 
-/* What a worse value can cost. */
+/* What a worse value can cost: only safety, the messages beyond an age or a size, those that a new cleanup.policy or
+ * earlier compaction removes, or any message. */
 enum key_risk { RISK_SAFETY, RISK_AGE, RISK_SIZE, RISK_POLICY, RISK_COMPACTION, RISK_ALL };
 
 /* A topic key. Its broker-level synonyms come from the definitions. */
 struct protected_key {
     const char *name;
     bool (*is_worse)(const char *now, const char *then);
-    const char *safest; /* passed to `is_worse` in place of an unknown `now`; it need not be valid */
+    const char *safest; /* a value that no other is safer than, to stand for an unknown `now`; may be invalid */
     enum key_risk risk;
 };
 enum { N_PROTECTED_KEYS = 13 };
@@ -24,10 +25,11 @@ bool protected_value_is_worse(const struct config_entity *e, const char *key, co
 /* Returns why the override must not be removed implicitly: it is a secret, or its fallback is worse or unknown. Returns
  * NULL if it may be removed. The caller frees the text. It asks the brokers. */
 char *protected_reason(const struct admin *a, const struct config_entity *e, const char *key, const char *value);
-/* Returns whether this override would be worse than the fallback, or true if that is unknown. It asks the brokers. */
+/* Returns whether this override would be worse than the fallback, or true if that is unknown. For a topic that does not
+ * exist, it returns false. It asks the brokers. */
 bool protected_override_is_worse(
         const struct admin *a, const struct config_entity *e, const char *key, const char *value);
-/* The same, but also for a topic that does not exist yet. */
+/* Returns whether `value` is worse than the fallback, or true if that is unknown. The topic need not exist yet. */
 bool protected_value_is_worse_than_default(
         const struct admin *a, const struct config_entity *e, const char *key, const char *value);
 /* Returns the dynamic broker key that supplies the fallback of a protected key, or NULL if there is none. */

@@ -16,14 +16,15 @@ static int64_t number_of(const char *value)
     return value ? g_ascii_strtoll(value, NULL, 10) : 0;
 }
 
-/* A key that an incomplete file (validate_only) lacks does not count as changed, because a later line may set it. */
+/* Returns whether the write changes the key. A key that a half-written file (validate_only) lacks does not count,
+ * because a later line may set it. */
 static bool changes_key(const struct entity_update *u, const char *key)
 {
     const char *value = g_hash_table_lookup(u->after, key);
     return g_strcmp0(value, g_hash_table_lookup(u->before, key)) != 0 && (value || !u->op->validate_only);
 }
 
-static void bind_warning(const struct admin *a, const char *term)
+static void note_warning_in_review(const struct admin *a, const char *term)
 {
     if (a->write->review)
         review_bind(a->write->review, term, "yes");
@@ -34,7 +35,7 @@ static void bind_warning(const struct admin *a, const char *term)
 struct minimum_check {
     const struct admin *admin;
     const struct entity_update *update;
-    GHashTable *minimums; /* leader -> the result of read_minimum() */
+    GHashTable *minimums; /* leader -> the min.insync.replicas that it will enforce, or 0 */
     GHashTable *silent;   /* the set of the brokers that Kafka still counts as in sync, but that do not respond */
     GArray *shortfalls;   /* struct shortfall */
 };
@@ -56,7 +57,7 @@ static bool has_own_minimum(struct mirror *m, int32_t broker)
 }
 
 /* Returns the min.insync.replicas that this leader enforces after the write, or 0 if that is unknown or the write does
- * not affect the leader. A removed key falls back to the next weaker level. */
+ * not affect the leader. If the write removes the key, the result is the default that then applies. */
 static int64_t read_minimum(const struct admin *a, const struct entity_update *u, int32_t leader)
 {
     int32_t broker = -1;
@@ -83,7 +84,8 @@ static int64_t cached_minimum(const struct minimum_check *c, int32_t leader)
     return GPOINTER_TO_INT(g_hash_table_lookup(c->minimums, GINT_TO_POINTER(leader)));
 }
 
-/* Offline partitions are skipped, because their producers have stopped already. */
+/* Adds the topic's partitions that would have too few in-sync replicas. Offline partitions are skipped, because their
+ * producers have stopped already. */
 static void add_shortfalls(const struct minimum_check *c, const char *topic)
 {
     struct mirror *m = c->admin->mirror;
@@ -130,8 +132,8 @@ static void find_silent_brokers(const struct minimum_check *c, const GPtrArray *
         g_hash_table_remove_all(c->silent);
 }
 
-/* A broker's value does not apply to a topic that has its own. An override that cannot be read counts as absent. */
-static void drop_overridden(const struct minimum_check *c)
+/* Drops the shortfalls of topics that override the broker's value. An override that cannot be read counts as absent. */
+static void drop_topics_with_override(const struct minimum_check *c)
 {
     g_autoptr(GHashTable) names = g_hash_table_new(g_str_hash, g_str_equal);
     for (guint i = 0; i < c->shortfalls->len; i++)
@@ -171,7 +173,7 @@ static void warn_of_shortfalls(const struct minimum_check *c, bool has_all, stru
             continue;
         g_autofree char *term = g_strdup_printf("whether %s-%d has enough %sreplicas for its producers", s->topic,
                 s->partition, has_all ? "" : "in-sync ");
-        bind_warning(c->admin, term);
+        note_warning_in_review(c->admin, term);
         minimum = MAX(minimum, s->minimum);
         g_ptr_array_add(names, partition_name(s->topic, s->partition));
     }
@@ -187,7 +189,8 @@ static void check_minimum(const struct admin *a, const struct entity_update *u, 
         return;
     bool of_topic = u->entity.kind == ENTITY_TOPIC;
     g_autofree char *why = NULL;
-    if (!of_topic && query_reread(a->write->query, "/brokers/topics", &why) != 0) /* A topic is read with its config. */
+    /* Read all topics again only for a broker's config. A single topic has just been read together with its config. */
+    if (!of_topic && query_reread(a->write->query, "/brokers/topics", &why) != 0)
         plan_warn(plan, "it is unknown whether " MIN_ISR " stops producers: %s", why);
     g_autoptr(GPtrArray) topics = of_topic ? NULL : mirror_children(a->mirror, "/brokers/topics");
     g_autoptr(GHashTable) minimums = g_hash_table_new(NULL, NULL), silent = g_hash_table_new(NULL, NULL);
@@ -202,7 +205,7 @@ static void check_minimum(const struct admin *a, const struct entity_update *u, 
     for (guint i = 0; i < topics->len; i++)
         add_shortfalls(&c, topics->pdata[i]);
     if (!of_topic)
-        drop_overridden(&c);
+        drop_topics_with_override(&c);
     warn_of_shortfalls(&c, /* has_all= */ false, plan);
     warn_of_shortfalls(&c, /* has_all= */ true, plan);
 }
@@ -220,8 +223,8 @@ void warn_of_new_topic_minimum(
 
 /* ---- cordoned.log.dirs ---- */
 
-/* `told` is the broker's response to DescribeLogDirs, or NULL. */
-static bool names_all_dirs(const char *value, const struct DescribeLogDirsResponse *told)
+/* Returns whether `value` has `*` or every working log dir in `told`, a DescribeLogDirs response that may be NULL. */
+static bool lists_all_log_dirs(const char *value, const struct DescribeLogDirsResponse *told)
 {
     g_auto(GStrv) names = g_strsplit(value, ",", -1);
     for (char **name = names; *name; name++)
@@ -251,7 +254,7 @@ static int count_uncordoned_brokers(const struct admin *a, int32_t cordoned, con
         if (g_array_index(ids, int32_t, i) == cordoned)
             own = told;
     }
-    if (!names_all_dirs(value, own))
+    if (!lists_all_log_dirs(value, own))
         return -1;
     int open = 0;
     for (guint i = 0; i < ids->len; i++) {
@@ -273,7 +276,7 @@ static void check_cordon(const struct admin *a, const struct entity_update *u, s
         admin_default_replication_factor(a, &factor, NULL);
     if (open < 0 || open >= factor)
         return;
-    bind_warning(a, "whether enough brokers take new replicas");
+    note_warning_in_review(a, "whether enough brokers take new replicas");
     if (open == 0)
         plan_warn(plan, "every running broker is now cordoned, so nobody can create a topic or add a partition");
     else
@@ -285,7 +288,7 @@ static void check_cordon(const struct admin *a, const struct entity_update *u, s
 
 /* ---- max.connections ---- */
 
-/* Only the end of the key is compared, because the key can have a listener's prefix. */
+/* Warns of max.connections=0. Only the end of the key is compared, because the key can have a listener's prefix. */
 static void warn_of_zero_connections(const struct entity_update *u, struct plan *plan)
 {
     g_autoptr(GPtrArray) keys = config_changed_keys(u->before, u->after);
@@ -298,7 +301,7 @@ static void warn_of_zero_connections(const struct entity_update *u, struct plan 
 
 void warn_of_stopped_clients(const struct admin *a, const struct entity_update *u, struct plan *plan)
 {
-    if (u->op->validate_only && !a->write->review) /* The file is checked again when it is complete. */
+    if (u->op->validate_only && !a->write->review) /* Skip a half-written file. It is checked when complete. */
         return;
     if (u->entity.kind == ENTITY_TOPIC || u->entity.kind == ENTITY_BROKER)
         check_minimum(a, u, plan);

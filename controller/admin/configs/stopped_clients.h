@@ -1,6 +1,7 @@
 #pragma once
-/* Warns of config writes that stop clients. Such a write loses no message, so -o confirm does not hold it for that. But
- * if the warning is new at the confirmation, the user has not agreed to it, and the confirmation fails. */
+/* Warns of config writes that stop clients. Such a write loses no message, so the warning is no reason for -o confirm
+ * to hold it. But the confirmation of a held write fails if it finds a lack of replicas or of uncordoned brokers that
+ * the preview did not show. */
 #include "controller/admin/configs/configs.h"
 
 /* Checks min.insync.replicas, cordoned.log.dirs and max.connections. With admin.checks_writes it asks the brokers. */

@@ -18,8 +18,8 @@ static void check_topic(const struct admin *a, const struct entity_update *u, co
     }
 }
 
-/* Finds out whether the cluster describes only a few broker keys. It asks for a key that every Kafka release has,
- * because the written key may be a plugin's, which is described only once it is set. */
+/* Adds all `keys` to `unshown` if the cluster describes only a few broker keys. The test asks for a key that every
+ * Kafka release has, because the written key may be a plugin's, which is described only once it is set. */
 static void check_brokers(const struct admin *a, const GPtrArray *keys, GHashTable *unshown, struct plan *plan)
 {
     static const char *const usual[] = {"log.cleaner.threads", NULL};

@@ -3,6 +3,6 @@
  * Apache Kafka describes every key that it knows. */
 #include "controller/admin/configs/configs.h"
 
-/* Call this after the write has been sent and the tree has been read again. It adds such keys of the write to the set
- * `unshown`, which owns them, and warns of each new one. It asks a broker only if the tree lacks a key. */
+/* Adds the written keys that the cluster will not show to the set `unshown`, which owns them, and warns of each new
+ * one. Call it after the write has been sent and the tree read again. It asks a broker only if the tree lacks a key. */
 void find_unshown_keys(const struct admin *a, const struct entity_update *u, GHashTable *unshown, struct plan *plan);
