@@ -18,7 +18,8 @@ static void check_resource(const struct acl_resource *r, struct plan *plan)
         plan_warn(plan, "no topic can be called %s, so this ACL matches nothing", text_clip(r->name));
 }
 
-/* Only a known type begins another principal, since a name can have spaces, commas and colons: User:CN=a b,OU=c:d. */
+/* Returns whether the text lists several principals. A separator counts only if a known type follows, because one name
+ * can have spaces, commas and colons: User:CN=a b,OU=c:d. */
 static bool has_second_principal(const char *principal)
 {
     size_t type_len = strcspn(principal, ":") + 1;
@@ -69,7 +70,7 @@ static char *java_spelling(const char *host)
     return g_string_free(text, FALSE);
 }
 
-/* The table has the operations that kafka-acls.sh accepts for each resource type. Brokers store any operation. */
+/* Warns of an operation that kafka-acls.sh rejects for this resource type. Brokers store any operation. */
 static void check_operation(const struct acl_resource *r, int8_t operation, struct plan *plan)
 {
     static const char *const supported[N_RESOURCE_TYPES] = {

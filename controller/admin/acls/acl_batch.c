@@ -28,7 +28,7 @@ static void add_to_request(const struct admin *a, Request *r, const struct acl_s
     }
 }
 
-/* The results are in the order of the request. */
+/* Returns the result for the request's entry at `index`. The response has its results in the same order. */
 static struct result result_of(const Request *r, int32_t index)
 {
     const struct result missing = {.code = KERR_UNKNOWN_SERVER_ERROR, .message = "the response lacks results"};
@@ -49,8 +49,9 @@ static struct result result_of(const Request *r, int32_t index)
     return (struct result){.code = filter->ErrorCode, .message = filter->ErrorMessage};
 }
 
-/* Takes the results of one step, which begin at `first`, and records what it has or may have changed. */
-static void end_step(const struct admin *a, Request *r, int32_t first, struct acl_step *s, uid_t user, char **failure)
+/* Reads the step's results, which begin at index `first`, and logs what the step has or may have changed. */
+static void record_step(
+        const struct admin *a, Request *r, int32_t first, struct acl_step *s, uid_t user, char **failure)
 {
     __attribute__((cleanup(plan_clear))) struct plan plan = {.type = PLAN_TXN, .carried_out = true};
     g_autofree char *path = acl_path(&s->resource);
@@ -98,15 +99,13 @@ char *acl_batch_send(const struct admin *a, const GPtrArray *steps, uid_t user)
     int32_t first = 0;
     for (guint i = 0; (r->response || r->question.sent) && i < steps->len; i++) {
         struct acl_step *s = steps->pdata[i];
-        end_step(a, r, first, s, user, &failure);
+        record_step(a, r, first, s, user, &failure);
         first += (int32_t)s->entries->len;
     }
     return failure;
 }
 
-/* ---- waiting for the brokers ---- */
-
-static char *key_of(const struct acl_resource *r, const struct acl *e)
+static char *acl_key(const struct acl_resource *r, const struct acl *e)
 {
     return g_strdup_printf("%d %d %d %d\n%s\n%s\n%s", r->type, r->pattern, e->operation, e->permission, r->name,
             e->host, e->principal);
@@ -119,14 +118,14 @@ static bool shows_steps(const struct admin *a, const struct DescribeAclsResponse
         WIRE_FOREACH (e, r->Acls) {
             const struct acl entry = {(char *)e->Principal, (char *)e->Host, e->Operation, e->PermissionType};
             g_hash_table_add(
-                    listed, key_of(&(struct acl_resource){r->ResourceType, r->PatternType, r->ResourceName}, &entry));
+                    listed, acl_key(&(struct acl_resource){r->ResourceType, r->PatternType, r->ResourceName}, &entry));
         }
     for (guint i = 0; i < steps->len; i++) {
         const struct acl_step *s = steps->pdata[i];
         g_autofree char *name = resource_real_name(&a->dialect, s->resource.name);
         const struct acl_resource resource = {s->resource.type, s->resource.pattern, name};
         for (guint k = 0; k < s->entries->len; k++) {
-            g_autofree char *key = key_of(&resource, &g_array_index(s->entries, struct acl, k));
+            g_autofree char *key = acl_key(&resource, &g_array_index(s->entries, struct acl, k));
             if (g_hash_table_contains(listed, key) != is_addition(s))
                 return false;
         }
@@ -134,7 +133,7 @@ static bool shows_steps(const struct admin *a, const struct DescribeAclsResponse
     return true;
 }
 
-/* Polls until the broker shows the steps, because Kafka does not announce that a broker has applied a change. */
+/* Polls until the broker lists the changes, because Kafka does not report when a broker has applied them. */
 static char *await_broker(const struct admin *a, int32_t broker, const GPtrArray *steps)
 {
     enum { SHOW_MS = 10000, MAX_PAUSE_US = 500000 };
@@ -158,8 +157,8 @@ static char *await_broker(const struct admin *a, int32_t broker, const GPtrArray
 }
 
 /* In ZooKeeper mode, every broker is asked, because literal and prefixed ACLs reach a broker on two paths, so one can
- * overtake the other. KRaft has one log, which keeps the order. One broker is still asked there, because a service can
- * accept an entry and ignore it. */
+ * overtake the other. KRaft's single log keeps the order. One broker is still asked in KRaft mode, because a managed
+ * Kafka service can accept an entry and ignore it. */
 char *acl_batch_await(const struct admin *a, const GPtrArray *steps)
 {
     if (admin_is_kraft(a))

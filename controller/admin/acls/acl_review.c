@@ -84,8 +84,8 @@ static char *entry_text(const struct acl *acl, const char *verb)
             strcmp(acl->host, "*") == 0 ? "any host" : "host ", strcmp(acl->host, "*") == 0 ? "" : acl->host);
 }
 
-/* Adds the entries of `side` to the review, and returns how many of them `other` lacks. Each entry is bound separately,
- * because brokers list entries in any order. */
+/* Adds to the preview the entries of `side` that `other` lacks, and returns their number. The facts that a confirmation
+ * compares are noted entry by entry, because brokers list entries in any order. */
 static guint describe_entries(
         struct review *review, const char *path, const GArray *side, const GArray *other, bool is_old)
 {
@@ -106,7 +106,8 @@ static guint describe_entries(
     return changed;
 }
 
-/* In Kafka, Read, Write, Delete and Alter imply Describe, and AlterConfigs implies DescribeConfigs. */
+/* Returns whether an Allow entry covers the operation. In Kafka, Read, Write, Delete and Alter imply Describe, and
+ * AlterConfigs implies DescribeConfigs. */
 static bool allows_operation(const GArray *acls, const char *operation)
 {
     static const char *const with_describe[] = {"Read", "Write", "Delete", "Alter", NULL};
@@ -140,8 +141,8 @@ static char *operations_lost(const GArray *before, const GArray *after)
     return g_strjoinv(" or ", (char **)names->pdata);
 }
 
-/* Shows the resulting entries. The writing program may have stopped at the line that was held, before a later line that
- * would have replaced a removed entry. */
+/* Adds all resulting entries to the preview. A program that writes line by line may have stopped when this write was
+ * held, before a later line that would have replaced a removed entry. */
 static void describe_result(struct review *review, const GArray *before, const GArray *after)
 {
     g_autoptr(GPtrArray) lines = g_ptr_array_new_with_free_func(g_free);

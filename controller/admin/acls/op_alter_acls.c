@@ -23,7 +23,7 @@ struct acl_update {
     char *name, *path;                   /* `name` is the resource's name in Kafka */
     struct tree_node node;
     GArray *before, *after; /* struct acl */
-    GArray *listed;         /* `before` as the cluster lists it, without the changes of assume_names() */
+    GArray *listed;         /* the old entries as the cluster lists them; `before` may have names for numbers */
     bool has_numbers;       /* the cluster may list a name under a number (acl_numbers.h) */
 };
 
@@ -92,7 +92,7 @@ static void append_commands(GString *out, const char *command, const GArray *som
     }
 }
 
-/* Additions come first, so that the resource is never without entries in between. */
+/* Returns the kafka-acls.sh commands for the change. They add first, so the resource never lacks entries in between. */
 static char *tool_commands(struct mirror *m, const struct acl_resource *r, const GArray *from, const GArray *to)
 {
     g_autofree char *add = tool_command(m, "--add", r), *remove = tool_command(m, REMOVE, r);
@@ -109,7 +109,7 @@ static bool is_plain_line(const char *entry)
     return g_regex_match_simple("^\\w+ \\w+ [!-~]+ \\w+:[ -\"$-~]*(?<! )\\z", entry, G_REGEX_RAW, 0);
 }
 
-/* Returns false if one of the entries cannot be written as a line. */
+/* Appends a shell word for each entry of `some` that `except` lacks. Returns false if one does not fit a line. */
 static bool append_lines(GString *out, const char *sign, const GArray *some, const GArray *except)
 {
     for (guint i = 0; i < some->len; i++) {
@@ -151,9 +151,9 @@ char *admin_acl_removal_command(struct mirror *m, const struct acl_resource *r)
     return lines_or_tool_command(path, stored, none, tool);
 }
 
-/* Checks a write that names each change. Removing an entry that does not exist is an error, because a typo would
- * otherwise leave the access in place unnoticed. */
-static void check_named_changes(const struct acl_update *u, struct plan *plan)
+/* Checks a write that adds or removes single entries, one in each line. Removing an entry that does not exist is an
+ * error, because a typo would otherwise leave the access in place unnoticed. */
+static void check_single_entry_changes(const struct acl_update *u, struct plan *plan)
 {
     if (!acls_are_all(u->listed, u->node.now)) {
         plan_refuse(plan, EINVAL,
@@ -177,7 +177,7 @@ static void check_named_changes(const struct acl_update *u, struct plan *plan)
         plan->type = PLAN_NOTHING;
 }
 
-/* ---- principals that are listed under numbers ---- */
+/* ---- services that accept a principal by name, but list it under a number (acl_numbers.h) ---- */
 
 /* Adds to `before` each entry that the write removes by name and that the cluster may list under a number. Only the
  * attempt to delete such an entry can tell whether it exists. */
@@ -224,7 +224,7 @@ static bool removes_file(const struct acl_update *u)
     return u->op->replace && !u->op->add;
 }
 
-static void announce_write(const struct admin *a, const struct acl_update *u, struct plan *plan)
+static void note_own_write(const struct admin *a, const struct acl_update *u, struct plan *plan)
 {
     g_autoptr(GHashTable) before = last_reads_acl_pairs(u->listed), after = last_reads_acl_pairs(u->after);
     last_reads_begin_write(a, &(struct file_write){u->path, before, after, removes_file(u)}, plan);
@@ -232,7 +232,8 @@ static void announce_write(const struct admin *a, const struct acl_update *u, st
 
 static void warn_of_reverts(const struct admin *a, const struct acl_update *u, struct plan *plan)
 {
-    if (!u->op->replace || u->has_numbers) /* Under a number, the mount's own entry looks like another client's. */
+    /* Skip a cluster that lists principals under numbers, where the mount's own entry looks like another client's. */
+    if (!u->op->replace || u->has_numbers)
         return;
     g_autoptr(GHashTable) before = last_reads_acl_pairs(u->listed), after = last_reads_acl_pairs(u->after);
     const struct file_write write = {u->path, before, after, removes_file(u)};
@@ -249,8 +250,8 @@ static void warn_of_reverts(const struct admin *a, const struct acl_update *u, s
 
 /* ---- the operation ---- */
 
-/* Returns false if the write keeps the same entries. A new order of the entries still needs a step if the condition of
- * an older step in the undo script tests for the old order. */
+/* Returns whether the undo script needs a step for this write. A write that only reorders the entries needs one only if
+ * an older step of the script runs on the condition that the file has the old order. */
 static bool needs_undo_step(const struct admin *a, const struct acl_update *u)
 {
     if (!has_same_entries(u) || u->after->len == 0 || !acls_are_all(u->listed, u->node.now))
@@ -277,7 +278,7 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
         undo_comment(plan, commands, "the cluster lists principals under numbers, so the old entries are not certain");
         return;
     }
-    if (widens) { /* the guard would refuse a write of the whole old value */
+    if (widens) { /* Offer other commands, because guard() would refuse a write of the whole old value. */
         g_autofree char *commands = u->op->expected ? line_command(u->path, u->after, u->before) : NULL;
         if (!commands)
             commands = tool_commands(a->mirror, u->resource, u->after, u->before);
@@ -348,7 +349,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     if (admin_refuse_acl_resource(a, u->resource, u->after, plan))
         return;
     if (u->op->expected)
-        check_named_changes(u, plan);
+        check_single_entry_changes(u, plan);
     else if (!u->node.exists && u->after->len == 0)
         plan->type = PLAN_NOTHING;
     if (!(a->checks_writes || u->op->expected) || u->op->temporary || plan->type != PLAN_TXN)
@@ -368,7 +369,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
 static void guard(const struct admin *a, void *state, struct plan *plan)
 {
     const struct acl_update *u = state;
-    if (u->op->expected) /* Each change is named, so nothing is dropped by accident or because of a stale read. */
+    if (u->op->expected) /* Skip a write of single entries, which drops none by accident or from a stale read. */
         return;
     const char *widens = u->op->temporary ? NULL : how_dropping_widens(u->before, u->after);
     if (widens) {
@@ -378,7 +379,7 @@ static void guard(const struct admin *a, void *state, struct plan *plan)
     } else if (!bytes_equal(u->node.shown, u->node.now)) {
         plan_refuse(plan, EBUSY, "another client has changed these ACLs since the last poll: read the file again");
     }
-    /* After a stale read, later writes to the open file must fail too, but would pass on the refreshed tree. */
+    /* After a stale read, fail later writes to the open file too. They would pass now that the tree is fresh. */
     plan->refusal = bytes_equal(u->node.shown, u->node.now) ? REFUSAL_PLAIN : REFUSAL_FINAL;
 }
 
@@ -399,7 +400,7 @@ static void put_znodes(const struct admin *a, void *state, struct plan *plan)
     const struct zstat *seen = u->node.exists ? &u->node.seen : NULL;
     const char *prefix;
     struct bytes *notification = acl_notification(u->resource, &prefix);
-    announce_write(a, u, plan);
+    note_own_write(a, u, plan);
     znode_create_parents(a->mirror, u->path, plan);
     if (u->after->len > 0)
         plan->result_op = znode_put(plan->txn, u->path, acls_encode(&a->dialect, u->after), seen);
@@ -426,7 +427,7 @@ static void create_acls(const struct admin *a, const struct acl_update *u, struc
         writer_send(a, TO_CONTROLLER, r, (size_t)body->Creations.n, NULL, plan);
 }
 
-/* A filter names every field, so it matches one entry. */
+/* Adds a DeleteAcls filter that sets every field, so that it matches only this entry. */
 static void add_filter(Request *r, const struct acl_update *u, const struct acl *acl)
 {
     *wire_add(r->memory, ((struct DeleteAclsRequest *)r->body)->Filters) =
@@ -434,7 +435,8 @@ static void add_filter(Request *r, const struct acl_update *u, const struct acl 
                     acl->principal, acl->host, acl->operation, acl->permission};
 }
 
-/* The cluster reports no error for a filter that matches nothing. This function does, because the access would stay. */
+/* Deletes one entry that the cluster may list under a number. If the filter matches nothing, Kafka reports no error,
+ * but this function does, because the access would stay. */
 static void delete_by_name(const struct admin *a, const struct acl_update *u, const struct acl *acl, struct plan *plan)
 {
     g_autoptr(Request) r = request_new(&DeleteAclsRequest_message, WITH_PATTERN_TYPES);
@@ -505,7 +507,7 @@ static void check_for_requests(const struct admin *a, void *state, struct plan *
     const struct acl_update *u = state;
     g_autofree char *meant = u->before->len == 0 ? resource_meant_node(u->resource->name) : NULL;
     g_autofree char *file = meant ? mirror_offer_path(a->mirror, meant) : NULL;
-    if (file) /* A warning is not enough, because a Deny for the wrong resource would protect nothing. */
+    if (file) /* Refuse instead of warning, because a Deny for the wrong resource would protect nothing. */
         plan_refuse(plan, EPERM,
                 "this name is only partly percent-encoded: use %s, or kafka-acls.sh if the %% is part of the name",
                 file);
@@ -514,13 +516,13 @@ static void check_for_requests(const struct admin *a, void *state, struct plan *
 static void send_requests(const struct admin *a, void *state, struct plan *plan)
 {
     struct acl_update *u = state;
-    announce_write(a, u, plan);
+    note_own_write(a, u, plan);
     create_acls(a, u, plan);
     if (plan->type != PLAN_REFUSE)
         delete_acls(a, u, plan);
     admin_await_shown(a, u->path, shows_acls, u, plan);
     last_reads_end_requests(a, u->path, plan);
-    if (plan->type == PLAN_REFUSE) { /* undo starts from the part that was applied */
+    if (plan->type == PLAN_REFUSE) { /* Set `after` to the current entries, so the undo covers only what was applied. */
         g_autoptr(Bytes) now = lookup_data(a->mirror, u->path);
         g_array_unref(u->after);
         u->after = acls_decode(now);
