@@ -40,9 +40,9 @@ static void discard_overlapping(const struct admin *a, const struct review *revi
     }
 }
 
-/* Appended lines are reviewed as they arrive, and the mount cannot see whether the writer has more. So the text says
- * how many lines it covers, for the user to compare. A single line is mentioned only for an ACL file, where the next
- * line often replaces what this one removes. */
+/* Adds "covers N lines" to the preview. Lines are reviewed as they arrive, so the user must check that N is all that
+ * they meant to write. One line is mentioned only for an ACL file, where the next line often replaces what this one
+ * removes. */
 static void describe_line_count(const struct request *request, struct review *review)
 {
     struct acl_resource resource;
@@ -61,7 +61,7 @@ static char *finish_review(const struct admin *a, struct review *review)
     return limits_text(review, all);
 }
 
-static void hold(const struct admin *a, const struct request *request, struct review *review, struct plan *ret)
+static void hold_request(const struct admin *a, const struct request *request, struct review *review, struct plan *ret)
 {
     review_tell_warnings(review);
     describe_line_count(request, review);
@@ -85,7 +85,7 @@ static void hold(const struct admin *a, const struct request *request, struct re
             w->id, start, w->id, w->id);
 }
 
-/* A write that waits at the terminal is not in `.state/held`, so nothing else can confirm or replace it meanwhile. */
+/* A write that waits at a prompt of -i. It is not in `.state/held`, so nothing else can confirm or replace it. */
 struct asked_write {
     struct prompt prompt; /* This member comes first, so that its address can be cast back. */
     struct review review;
@@ -98,9 +98,9 @@ static void asked_write_free(struct prompt *prompt)
     g_free(prompt);
 }
 
-/* Takes ownership of the review. `stale` names what has changed since the user answered an earlier question about this
- * request, or is NULL. */
-static void ask(const struct admin *a, const struct request *request, struct review *review, const char *stale,
+/* Makes the plan a prompt of -i, which takes ownership of the review. `stale` names what has changed since the user
+ * answered an earlier prompt for this request, or is NULL. */
+static void make_prompt(const struct admin *a, const struct request *request, struct review *review, const char *stale,
         struct plan *ret)
 {
     discard_overlapping(a, review, /* except_same= */ false);
@@ -134,11 +134,11 @@ static void plan_new(const struct admin *a, const struct request_planner *planne
     review_init(&review, a->confirm);
     bool passed = plan_reviewed(planner, request, &review, ret);
     if (!passed && request->can_ask)
-        ask(a, request, &review, stale, ret);
+        make_prompt(a, request, &review, stale, ret);
     else if (!passed && request->is_provisional)
         *ret = (struct plan){.type = PLAN_REFUSE, .err = EPERM, .refusal = REFUSAL_HELD};
     else if (!passed)
-        hold(a, request, &review, ret);
+        hold_request(a, request, &review, ret);
     else if (!request->dry_run)
         discard_overlapping(a, &review, /* except_same= */ false);
 }
@@ -152,8 +152,8 @@ struct consent {
     GHashTable *ids; /* The set of all ids in the same confirmation, or NULL for an answer at the terminal. */
 };
 
-/* Plans the request again with a new review, which the caller clears. Returns false if that review has a term that is
- * new or differs from what the user was shown. */
+/* Plans the request again with a new review, which the caller clears. Returns false if that review depends on a fact
+ * that is new or has changed since the user saw the preview. */
 static bool replan(const struct admin *a, const struct request_planner *planner, const struct request *request,
         struct consent consent, struct review *review, struct plan *ret)
 {
@@ -186,7 +186,7 @@ static void plan_after_prompt(
         plan_new(a, planner, request, review_new_term(&review, shown), ret);
 }
 
-/* ---- a confirmation: one step of the request for each id ---- */
+/* ---- a write to `.state/confirm`: it is planned once for each id, and `request->step` counts those plans ---- */
 
 /* Returns the set of the ids in `value`. After an error, it makes the plan a refusal and returns NULL. */
 static GHashTable *parse_ids(const struct bytes *value, struct plan *ret)
@@ -230,7 +230,7 @@ static GPtrArray *find_writes_to_apply(
             return NULL;
         }
     }
-    /* `ids` is left with the ids that are not held. Each earlier step explains one, and any other is an error. */
+    /* `ids` now has the ids that are not held. That is an error unless this confirmation has applied them. */
     if (g_hash_table_size(ids) == request->step && due->len > 0)
         return g_steal_pointer(&due);
     g_autoptr(GPtrArray) missing = text_sorted_keys(ids);
@@ -245,7 +245,7 @@ static GPtrArray *find_writes_to_apply(
     return NULL;
 }
 
-/* A write stays held until its transaction ends, because a conflict makes the same step run again. */
+/* A confirmed write that stays held until its transaction ends, because after a conflict it is planned again. */
 struct release {
     struct held_writes *held;
     struct held_write *write; /* a reference */
@@ -261,7 +261,8 @@ static void release_after_txn(void *arg, enum txn_fate fate)
     held_write_unref(r->write);
 }
 
-/* A write whose outcome is unknown must not be sent twice, so only one that was never sent stays held. */
+/* Removes a confirmed write from `.state/held`, at once or when its transaction ends. After a temporary failure, it
+ * stays held only if it was never sent, because a write whose outcome is unknown must not be sent twice. */
 static void release_held_write(const struct admin *a, struct held_write *w, struct plan *plan)
 {
     bool may_work_later = (plan->err == ETIMEDOUT || plan->err == EAGAIN) && plan->refusal == REFUSAL_PLAIN;
@@ -323,8 +324,8 @@ static void plan_confirmation(
     ret->more = due->len > 1;
 }
 
-/* Plans the restoration of a removed file, which is never held. A restoration without a value discards the file's held
- * removal, because that removal is only half of what its program meant to do. */
+/* Puts back a file that a program has removed and then failed to replace. This request is never held. If it has no
+ * value, the removal itself was held, and is discarded, because the program never meant only to remove the file. */
 static void plan_restoration(
         const struct admin *a, const struct request_planner *planner, const struct request *request, struct plan *ret)
 {
@@ -350,7 +351,7 @@ void confirm_plan(
     *ret = (struct plan){0};
     if (request->context == CONTEXT_STATE && request->type == REQ_SET && strcmp(request->path, CONFIRM_FILE) == 0) {
         plan_confirmation(a, planner, request, ret);
-        ret->refusal = REFUSAL_FINAL; /* Later lines may depend on this one, so they must fail if it does. */
+        ret->refusal = REFUSAL_FINAL; /* If this fails, so do later lines, which may depend on it. */
     } else if (request->type == REQ_UNLINK && id) {
         if (held_writes_remove(a->held, id))
             ret->type = PLAN_NOTHING;
@@ -359,8 +360,8 @@ void confirm_plan(
     } else if (request->context == CONTEXT_RESTORATION) {
         plan_restoration(a, planner, request, ret);
     } else if (request->context == CONTEXT_TEMPORARY || (request->dry_run && request->can_ask)) {
-        /* The removal of a temporary file is never held, because the file must not stay on the cluster. A dry run asks
-         * no question, because the user is asked later, about the whole value. */
+        /* Plan these without a review. The removal of a temporary file is never held, because the file must not stay on
+         * the cluster. A dry run gets no prompt, because the user is asked later, about the whole value. */
         planner->plan(planner->ctx, request, NULL, ret);
     } else if (request->agreed) {
         plan_after_prompt(a, planner, request, ret);

@@ -16,7 +16,7 @@
 /* The callbacks that turn a file request into admin operations. */
 struct request_planner {
     void *ctx;
-    /* Runs the request's operations in a write context with this review, which may be NULL. */
+    /* Runs the request's operations, which fill in `review` unless it is NULL. */
     void (*plan)(void *ctx, const struct request *request, struct review *review, struct plan *ret);
     bool (*sensitive)(void *ctx, const char *path); /* Returns whether the path has the flag PATH_SECRET. */
 };

@@ -75,7 +75,7 @@ static struct held_write *write_at(const struct held_writes *h, guint i)
     return h->all->pdata[i];
 }
 
-/* Returns the current time. */
+/* Takes the lock, and moves the writes that have expired to `h->expired`. Returns the current time. */
 static int64_t lock_and_expire(struct held_writes *h)
 {
     int64_t now_ms = h->config.now_ms(h->config.ctx);
@@ -87,7 +87,7 @@ static int64_t lock_and_expire(struct held_writes *h)
     return now_ms;
 }
 
-static void report(struct held_writes *h, enum held_event event, const struct held_write *w)
+static void notify_observer(struct held_writes *h, enum held_event event, const struct held_write *w)
 {
     held_observer *observer = h->observer;
     if (observer)
@@ -99,7 +99,7 @@ static void unlock_and_report(struct held_writes *h)
     g_autoptr(GPtrArray) expired = g_steal_pointer(&h->expired);
     pthread_mutex_unlock(&h->lock);
     for (guint i = 0; i < expired->len; i++)
-        report(h, HELD_EXPIRED, expired->pdata[i]);
+        notify_observer(h, HELD_EXPIRED, expired->pdata[i]);
 }
 
 void held_writes_observe(struct held_writes *h, held_observer *observer)
@@ -113,7 +113,7 @@ void held_writes_expire(struct held_writes *h)
     unlock_and_report(h);
 }
 
-/* Returns the length of the list if no write has this id. */
+/* Returns the index of the write with this id, or the length of the list if there is none. */
 static guint index_of(const struct held_writes *h, const char *id)
 {
     guint i = 0;
@@ -130,7 +130,7 @@ static struct held_write *write_new(const struct request *request, struct review
     w->request.new_path = g_strdup(request->new_path);
     w->request.value = review->pinned ? bytes_from_string(review->pinned) : bytes_ref((struct bytes *)request->value);
     g_clear_pointer(&review->pinned, g_free);
-    w->request.seen = NULL; /* The review's terms detect a change instead of the node's version. */
+    w->request.seen = NULL; /* Skip the node's version check. A confirmation compares the preview's facts instead. */
     w->request.dry_run = false;
     w->request.follows_lines = false;
     w->request.agreed = NULL;
@@ -198,7 +198,7 @@ void held_writes_applied(struct held_writes *h, const struct held_write *w)
     if (w->review.limits.role == LIMITS_SET)
         memcpy(h->limit_ids[w->review.limits.which], w->id, sizeof w->id);
     unlock_and_report(h);
-    report(h, HELD_APPLIED, w);
+    notify_observer(h, HELD_APPLIED, w);
 }
 
 bool held_writes_have_set(struct held_writes *h, GHashTable *ids, enum limit which)

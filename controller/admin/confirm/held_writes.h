@@ -43,16 +43,16 @@ void held_writes_observe(struct held_writes *h, held_observer *observer);
 /* Drops the writes that have expired. All functions below do that too. */
 void held_writes_expire(struct held_writes *h);
 
-/* Holds a copy of the request, and takes ownership of the review. If a held write has the same terms (review.h), the
- * new one replaces it, and inherits its id and its position in the list. Returns a reference, or NULL if MAX_HELD or
- * MAX_HELD_BYTES would be exceeded. */
+/* Holds a copy of the request, and takes ownership of the review. If a held write depends on the same facts
+ * (review_same()), the new one replaces it, and inherits its id and its position in the list. Returns a reference, or
+ * NULL if MAX_HELD or MAX_HELD_BYTES would be exceeded. */
 struct held_write *held_writes_add(struct held_writes *h, const struct request *request, struct review *review);
-/* Removes the writes that overlap the review (review_overlaps()), and returns them (struct held_write). With
- * `except_same`, a write that has the same terms stays. */
+/* Removes and returns the held writes (struct held_write) that change a key or entity that the reviewed request also
+ * changes. With `except_same`, a write that depends on the same facts (review_same()) stays. */
 GPtrArray *held_writes_supersede(struct held_writes *h, const struct review *review, bool except_same);
 /* Returns false if no write has this id. */
 bool held_writes_remove(struct held_writes *h, const char *id);
-/* Removes a write that has been carried out. */
+/* Removes a write that has been carried out, and reports HELD_APPLIED to the observer. */
 void held_writes_applied(struct held_writes *h, const struct held_write *w);
 /* Returns whether the last confirmed write that set this limit has one of the `ids` (a set). */
 bool held_writes_have_set(struct held_writes *h, GHashTable *ids, enum limit which);

@@ -64,8 +64,9 @@ char *limits_still_held(const struct review *plan, const GPtrArray *held)
     return list_held(plan, held, /* only_stricter= */ true);
 }
 
-/* An announced limit that is no longer held was either applied, or has expired or been removed. The plan requires it in
- * both cases, so that it cannot run without a limit that the user expects. */
+/* Returns the limit that applied at the time of the preview. If the preview also named a stricter held limit, and that
+ * write is no longer held, it returns the stricter one. Whether the write was applied, was removed or has expired, the
+ * plan must not run without a limit that the user expects. */
 int64_t limits_required(const struct review *plan, const GPtrArray *held, enum limit which)
 {
     int64_t in_force = plan->limits.in_force[which], announced = plan->limits.announced[which];

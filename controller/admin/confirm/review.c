@@ -33,7 +33,7 @@ void review_clear(struct review *r)
     *r = (struct review){0};
 }
 
-/* The value in `entities` is true if the whole entity is claimed. */
+/* The entity's value in `r->entities` is true if the request writes the whole entity, and not only some keys. */
 void review_claim(struct review *r, const char *entity, const char *key)
 {
     bool whole = !key || g_hash_table_lookup(r->entities, entity);
@@ -142,7 +142,7 @@ void review_tell_warnings(struct review *r)
     g_ptr_array_set_size(r->warnings, 0);
 }
 
-/* A warning that is also a clause moves from the text to its own line, unless it is the first clause. */
+/* Each warning gets its own line and is cut out of `effect`. A warning that is the first clause stays where it is. */
 void review_append_question(const struct review *r, const char *effect, GString *out)
 {
     g_autoptr(GString) lines = g_string_new(effect), warnings = g_string_new(NULL);
@@ -173,7 +173,7 @@ void review_doubt(struct review *r, const char *why)
         r->doubt = g_strdup(why);
 }
 
-/* A series is kept as a digest, because it can hold a secret. */
+/* Stores only digests, because the name of a series of similar writes can contain a secret value. */
 void review_series(struct review *r, const char *series, const char *sequel)
 {
     g_clear_pointer(&r->series, g_free);

@@ -25,7 +25,7 @@ enum confirm_mode { CONFIRM_NONE, CONFIRM_LOSSES, CONFIRM_ALL };
 enum { REVIEW_MAX_PARTITIONS = 5 };
 
 struct review {
-    enum confirm_mode mode;         /* With CONFIRM_NONE, the review is filled in but holds no write. */
+    enum confirm_mode mode;         /* With CONFIRM_NONE, the review is filled in, but the write is never held. */
     const struct review *confirmed; /* The review that the user has agreed to, or NULL if the request is new. */
     uid_t confirmer;
 
@@ -37,12 +37,12 @@ struct review {
     bool changes, takes;
     bool is_risky;               /* The request can harm clients, which is no reason to hold it. --diff shows this. */
     GHashTable *terms;           /* Maps the name of each term to a digest of its facts. */
-    GHashTable *entities, *keys; /* The claims. */
+    GHashTable *entities, *keys; /* The claimed entities, and the claimed keys as "ENTITY\nKEY". */
     char *pinned;                /* The value to hold instead of the request's own, or NULL. */
     char *doubt;                 /* Why a part of the effect is unknown, or NULL. */
     unsigned operations;         /* How many operations have contributed to the review. */
     char *series, *sequel;       /* See review_series(). A request with several operations is in no series. */
-    bool always_asks;            /* The request is in no series, whatever `series` says. */
+    bool always_asks;            /* The answer `a` of -i never approves the request, even if `series` is set. */
     struct review_limits limits;
     bool stopped; /* review_holds() has returned true. */
 };
@@ -50,16 +50,14 @@ struct review {
 void review_init(struct review *r, enum confirm_mode mode);
 void review_clear(struct review *r);
 
-/* ---- for operations ---- */
-
 /* Notes that the request writes this key of an entity, even if the value stays the same. A NULL `key` claims the whole
  * entity. */
 void review_claim(struct review *r, const char *entity, const char *key);
 /* Adds a fact to the term `name`. A confirmation fails if the term is new or different by then. That error shows
  * `name`, but never the fact. */
 void review_bind(struct review *r, const char *name, const char *fmt, ...) G_GNUC_PRINTF(3, 4);
-/* Each adds a clause to the text, which must contain no secret. CONFIRM_ALL holds a write for either of them, and
- * CONFIRM_LOSSES only for a loss. */
+/* These two add a clause to the text, which must contain no secret. CONFIRM_ALL holds a write that has a change or a
+ * loss, and CONFIRM_LOSSES only one that has a loss. */
 void review_change(struct review *r, const char *fmt, ...) G_GNUC_PRINTF(2, 3);
 void review_loss(struct review *r, const char *fmt, ...) G_GNUC_PRINTF(2, 3);
 /* Saves a warning, and marks the request as risky. */
@@ -77,8 +75,8 @@ void review_keep_warnings(struct review *r, const char *lines);
 /* Sets a value to hold instead of the written one, in a form whose meaning cannot change, such as a number for
  * `latest`. */
 void review_pin(struct review *r, const char *value);
-/* Notes why a part of the effect is unknown. A term may then be new only because the cluster has not responded. So if
- * a confirmation fails, and this reason is new too, the write stays held. Only the first reason is kept. */
+/* Notes why a part of the effect is unknown, and keeps only the first reason. If a confirmation fails with a reason
+ * that the preview did not have, the write stays held, because a term may differ only for lack of a response. */
 void review_doubt(struct review *r, const char *why);
 
 /* Puts the write in a series, or in none if `series` is NULL. An answer that approves this series also approves the
@@ -90,18 +88,16 @@ char *review_partition_series(const char *topic);
  * result. */
 char *review_partitions(const GPtrArray *names, guint max);
 
-/* ---- the verdict ---- */
-
 /* Returns whether the user may see this review: the request is new, and the mode can hold it. `r` may be NULL. */
 bool review_is_preview(const struct review *r);
-/* Returns whether the write must be held or, for a confirmation, whether that fails. Nothing else decides this. A write
- * that is `refused` anyway is not held. Once the result is true it stays true, because an operation has then been
+/* Returns whether to stop the write: a new write is then held, and a confirmation fails. Nothing else decides this. A
+ * write that is `refused` anyway is not held. Once the result is true it stays true, because an operation has then been
  * skipped. */
 bool review_holds(struct review *r, bool refused);
 /* Returns whether a new write is about to be held. The cluster should then validate it first. */
 bool review_is_about_to_hold(const struct review *r);
-/* Returns the name of a term that `other` lacks or has with other facts, or NULL if there is none. Of several, it
- * returns the first in byte order. */
+/* Returns the name of a term of `r` that `other` lacks or has with other facts, or NULL if there is none. Of several,
+ * it returns the first in byte order. */
 const char *review_new_term(const struct review *r, const struct review *other);
 /* Returns whether the review has a term of this name. `r` may be NULL. */
 bool review_has_term(const struct review *r, const char *name);
