@@ -17,7 +17,7 @@
  *
  * Every operation fills in a zeroed struct plan (fs/tree/policy.h) with a refusal, a transaction, or nothing to do. It
  * borrows its arguments. Without `checks_writes` it does no I/O, unless its comment says so. With `checks_writes` it
- * waits for brokers, and so can a deletion with `strict`.
+ * waits for brokers. With `strict`, a deletion can also wait for them.
  *
  * The comments in this directory use these words:
  *
@@ -48,7 +48,7 @@ struct admin {
     struct topic_index *topics;
     struct brokers_port brokers;
     struct readers *readers;
-    const struct executor *executor; /* executor.h; NULL if transactions or requests do everything */
+    const struct executor *executor; /* starts and cancels moves on zk:// (executor.h); NULL for other sources */
     uint32_t (*random)(void *ctx);
     void *random_ctx;
     uint64_t (*memory_limit)(void);      /* fs/base/memory_limit.h; NULL unless brokers are hosted */
@@ -88,16 +88,16 @@ struct create_topic {
     const char *name;
     struct bytes *assignment; /* a valid TopicZNode value; NULL: no partitions yet */
     const GArray *config;     /* struct config_edit; NULL: config/topics is not written */
-    enum config_scope scope;  /* what happens to a configuration that is already stored under this name */
-    const int32_t *broker;    /* as in struct alter_config */
+    enum config_scope scope;  /* whether keys that are already stored under this name stay or are removed */
+    const int32_t *broker;    /* the hosted broker that has received the client's request; NULL for the mount */
     /* These two are an alternative to `assignment`. A factor of 0 means the cluster's default. */
     int32_t partitions, replication_factor;
 };
-/* If `op` has partitions, the topic may already exist as a bare one (lookup_topic_is_bare()). */
+/* If `op` has partitions, the topic may already exist as a znode that has never had any, as `mkdir` leaves it. */
 void admin_create_topic(const struct admin *a, const struct create_topic *op, struct plan *ret);
 
 #define NO_TOPICS_DOCUMENT "{\"version\":1,\"topics\":{}}"
-/* Each topic must have a partition count instead of an assignment. No topic is created unless all are valid. */
+/* Creates `n` topics, or none if one is invalid. Each must have a partition count instead of an assignment. */
 void admin_create_topics(const struct admin *a, const struct create_topic *ops, size_t n, struct plan *ret);
 
 /* Creates the missing topics, adds partitions and replaces overrides. A count or factor of 0 keeps the topic's own, and
@@ -117,7 +117,7 @@ void admin_add_partitions(const struct admin *a, const struct add_partitions *op
 struct delete_topics {
     const char *const *names;
     size_t n;
-    struct bytes *marker; /* the data of each znode in /admin/delete_topics; may be NULL */
+    struct bytes *marker; /* the data of each znode that is created in /admin/delete_topics; may be NULL */
 };
 void admin_delete_topics(const struct admin *a, const struct delete_topics *op, struct plan *ret);
 
@@ -146,7 +146,7 @@ void admin_alter_config(const struct admin *a, const struct alter_config *op, st
 struct alter_acls {
     struct acl_resource resource;
     const GArray *add, *remove; /* struct acl; either may be NULL */
-    /* If this is not NULL, the user has named each change in a line of its own, and these entries must exist. */
+    /* The entries that must already exist. It is NULL unless the user has named each change in a line of its own. */
     const GArray *expected;
     bool replace;   /* entries that are not in `add` are removed */
     bool temporary; /* a temporary file is removed: no guard applies, and undo does not restore it */
@@ -160,12 +160,12 @@ char *admin_acl_removal_command(struct mirror *m, const struct acl_resource *r);
 
 /* ---- groups and records; `group` is the name of the group's directory ---- */
 
-/* `text` has whole lines of positions (positions.h). */
+/* Sets the committed offsets. `text` has complete lines of TOPIC PARTITION POSITION (positions.h). */
 void admin_set_offsets(const struct admin *a, const char *group, const char *text, struct plan *ret);
 /* The new group exists only in this mount until it has an offset. */
 void admin_create_group(const struct admin *a, const char *group, struct plan *ret);
 void admin_delete_group(const struct admin *a, const char *group, struct plan *ret);
-/* `text` has lines of positions, or the JSON of kafka-delete-records.sh. */
+/* `text` has lines of TOPIC PARTITION POSITION (positions.h), or the JSON of kafka-delete-records.sh. */
 void admin_delete_records(const struct admin *a, const char *text, struct plan *ret);
 
 /* ---- staging: setting what a hosted cluster reports (staging/staged_lines.h describes `text`); these block ---- */
@@ -183,7 +183,7 @@ void admin_unregister_broker(const struct admin *a, int32_t broker, struct plan 
 
 /* ---- moves ---- */
 
-/* `text` has whole lines. */
+/* These set the limits for moves. `text` has the complete lines written to .state/admin/throttle or max_moves. */
 void admin_set_throttle(const struct admin *a, const char *text, struct plan *ret);
 void admin_set_max_moves(const struct admin *a, const char *text, struct plan *ret);
 
@@ -194,7 +194,7 @@ void admin_reassign(const struct admin *a, const GArray *entries, struct plan *r
  * moves go into the transaction at once, regardless of max_moves. */
 void admin_reassign_at_once(const struct admin *a, const GArray *entries, struct plan *ret);
 
-/* Returns the targets of the cluster's moves and of those that wait in this mount, as reassignment_targets() does. */
+/* Returns a table from TOPIC-PARTITION to the target replicas (struct broker_ids) of each running or queued move. */
 GHashTable *admin_move_targets(const struct admin *a);
 
 struct space;

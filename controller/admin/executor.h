@@ -5,7 +5,7 @@
 
 struct executor {
     void *ctx;
-    /* Starts or cancels `moves` (struct move), which a transaction alone cannot always do. `all` means that they cancel
-     * the whole reassignment. It blocks. */
+    /* Starts or cancels `moves` (struct move), which a transaction alone cannot always do. `all` is true if `moves`
+     * cancel the whole reassignment. It blocks. */
     void (*reassign)(const struct admin *a, const GArray *moves, bool all, struct plan *plan);
 };

@@ -14,23 +14,23 @@ enum { SWEEP_MS = 60000, REVERT_MS = REVERT_MINUTES * 60000 };
 struct dated_value {
     char *value;
     int64_t at_ms;
-    uint64_t write; /* the unfinished write that has announced it, or 0 */
+    uint64_t write; /* the number of the unfinished write that sets this value, or 0 */
 };
 
 struct history {
     char *theirs;     /* the latest value from another client */
     GArray *old;      /* struct dated_value: the values that other clients have replaced, oldest first */
-    GArray *expected; /* struct dated_value: the values that the mount has announced */
+    GArray *expected; /* struct dated_value: the values that this mount is writing, until the tree shows them */
     bool is_unread;   /* `theirs` has replaced `last_read` since the file was last read */
     char *last_read;
 };
 
 struct file {
-    struct bytes *data; /* shared with the tree */
+    struct bytes *data; /* the file's current content, shared with the tree */
     bool exists, was_read;
     GHashTable *keys;    /* key -> struct history; NULL for most files */
-    GHashTable *removed; /* its former pairs, if the mount's last write has removed it */
-    uint64_t sending;    /* the write whose requests are under way, or 0 */
+    GHashTable *removed; /* the keys and values that the file had before the mount's last write removed it, or NULL */
+    uint64_t sending;    /* the number of the write whose requests are under way, or 0 */
 };
 
 struct last_reads {
@@ -40,8 +40,6 @@ struct last_reads {
     int64_t swept_ms;
     uint64_t writes;
 };
-
-/* ---- histories ---- */
 
 static void clear_value(void *item)
 {
@@ -143,8 +141,8 @@ static bool is_followed(const char *path)
     return false;
 }
 
-/* Returns whether the mount has announced this value, and drops the announcements up to that one. A broker may hide a
- * value or print it in another form, so any value counts while the request is under way. */
+/* Returns whether this mount has written `value`. If so, it drops that value and the older ones from `h->expected`.
+ * While a write's requests are under way, any value matches, because a broker may hide a value or reformat it. */
 static bool take_expected(const struct file *f, struct history *h, const char *value)
 {
     for (guint i = h->expected->len; i-- > 0;) {
@@ -175,8 +173,8 @@ static void note_change(struct last_reads *l, struct file *f, const char *key, c
     h->is_unread = f->was_read && g_strcmp0(h->last_read, value) != 0;
 }
 
-/* Stores the file's new data, and notes each changed key. A file's first value is no change, because nobody has an
- * older copy of it. */
+/* Stores the file's new data, and notes each changed key. The first data of a file does not count as a change, because
+ * nobody can have an older copy to write back. */
 static void update_file(struct last_reads *l, const char *path, struct bytes *data, bool exists)
 {
     struct file *f = g_hash_table_lookup(l->files, path);
@@ -306,7 +304,7 @@ void last_reads_expect(struct last_reads *l, const char *path, const char *key, 
     pthread_mutex_unlock(&l->lock);
 }
 
-/* Removes the values that this write has announced, unless the tree may still show its change (`may_show`). */
+/* Stops expecting the values of this write. With `may_show`, they stay expected, because the tree may yet show them. */
 static void end_expected(struct file *f, uint64_t write, bool may_show)
 {
     g_autoptr(GList) histories = f->keys ? g_hash_table_get_values(f->keys) : NULL;
@@ -384,8 +382,8 @@ static bool was_replaced(const struct history *h, const char *value)
     return false;
 }
 
-/* Adds the key to `reverts` if the write reverts another client's value. Programs such as mv remove a file before they
- * write it. Only that write shows which keys go back, so it is compared with the file as it was before the removal. */
+/* Adds the key to `reverts` if the write reverts another client's value. If the mount has just removed the file, the
+ * write is compared with the file's values before that, because programs such as mv remove a file and then write it. */
 static void add_if_reverted(const struct file *f, const struct file_write *w, const char *key, GArray *reverts)
 {
     const struct history *h = g_hash_table_lookup(f->keys, key);

@@ -3,8 +3,8 @@
  * Detects a write that reverts another client's change, as writing back an older copy of a file does. For each config,
  * quota and ACL file, it remembers the values at the last read through the mount, and those of the last REVERT_MINUTES.
  *
- * A file is a table of pairs (char* -> char*). A change of the tree is another client's unless the mount has announced
- * it. Any thread may call these functions, and `l` may be NULL.
+ * A file is a table of pairs (char* -> char*). Before the mount changes a key, it notes the new value as expected. Any
+ * other change of the tree counts as another client's. Any thread may call these functions, and `l` may be NULL.
  */
 #include "controller/admin/admin.h"
 
@@ -12,7 +12,7 @@ enum { REVERT_MINUTES = 15, MAX_OLD_VALUES = 64 /* of one key */ };
 
 struct last_reads;
 
-/* Call it before the tree's feed starts. */
+/* Records the files that `m` has now. Call it before the first commit is passed to last_reads_feed(). */
 struct last_reads *last_reads_new(struct mirror *m, int64_t (*now_ms)(void));
 void last_reads_free(struct last_reads *l);
 void last_reads_feed(struct last_reads *l, const struct commit *commit);
@@ -28,23 +28,21 @@ struct file_write {
     bool removes_file;
 };
 
-/* ---- the mount's own changes ---- */
-
-/* Announces that the key may get this value, or may be removed if it is NULL. */
+/* Notes that the mount may give the key this value, or may remove the key if `value` is NULL. */
 void last_reads_expect(struct last_reads *l, const char *path, const char *key, const char *value);
-/* Announces the changes of `w` before the operation executes. It does nothing for a client of the hosted brokers. */
+/* Notes the new values of `w` as expected. Call it before the operation executes. It does nothing for the write of a
+ * Kafka client to the hosted brokers. */
 void last_reads_begin_write(const struct admin *a, const struct file_write *w, struct plan *plan);
-/* An operation that has sent requests calls this after it has waited for the tree to show them. */
+/* Notes that the requests for this file have ended. If they have changed nothing, their values are no longer expected.
+ * Call it after waiting for the tree to show the change. */
 void last_reads_end_requests(const struct admin *a, const char *path, const struct plan *plan);
-
-/* ---- reverts ---- */
 
 struct revert {
     char *key;
     char *value;    /* what the other client has set; NULL if it has removed the key */
-    bool is_unread; /* the write restores the value of the last read */
+    bool is_unread; /* the file has not been read since that change, and the write restores the value last read */
 };
-/* Returns the changes (struct revert) that this replacement of the whole file takes back, sorted by key. */
+/* Returns the other clients' changes (struct revert) that `w` reverts, sorted by key. `w` replaces the whole file. */
 GArray *last_reads_find_reverts(struct last_reads *l, const struct file_write *w);
 /* Adds the warning "this reverts WHAT, which another client has VERB". `command` restores that client's change, and may
  * be NULL. */

@@ -33,8 +33,8 @@ bool field_is_time(const char *text)
     return has_shape(text, "0000-");
 }
 
-/* The format is checked here, because GLib also accepts the short forms of ISO 8601, which a truncated or mistyped time
- * could match. */
+/* Requires the full date, time and zone before it lets GLib parse the text. GLib also accepts the short forms of ISO
+ * 8601, which a truncated or mistyped time could match. */
 bool field_time(const char *text, int64_t *ret_ms, char **ret_why)
 {
     static const char date_and_time[] = "0000-00-00T00:00:00";
@@ -65,8 +65,8 @@ static char *unquote(char *field)
     return field + 1;
 }
 
-/* Splits the line in place. Commas are separators only if the first field ends with one, so that 1,000 is never read as
- * 1. */
+/* Splits the line in place, at commas if the first field ends with a comma, and otherwise at spaces and tabs. So in a
+ * line with spaces, 1,000 is never read as 1. */
 static GPtrArray *split_fields(char *line)
 {
     GPtrArray *fields = g_ptr_array_new();

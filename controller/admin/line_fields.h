@@ -12,7 +12,7 @@ typedef bool line_parser(struct arena *memory, const char *const *fields, guint 
 
 /* Cuts a line without leading white space into its fields, and passes them to `parse`. */
 bool line_parse(struct arena *memory, const char *line, line_parser *parse, void *list, char **ret_why);
-/* Calls line_parse() for each line except blank lines and comments. The reason for a failure quotes the line. */
+/* Passes the fields of each line to `parse`, skipping blank lines and comments. An error quotes the bad line. */
 bool lines_parse(struct arena *memory, const char *text, line_parser *parse, void *list, char **ret_why);
 
 bool field_topic(struct arena *memory, const char *text, const char **ret, char **ret_why);

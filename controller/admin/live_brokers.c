@@ -23,8 +23,8 @@ static int read_settings(const struct live_brokers *r, int32_t id, const char *c
 
 typedef Request *validator(const struct proposal *p);
 
-/* Returns a CreateTopics request that validates the config of a topic which the brokers do not know yet. It has a
- * made-up name, because the real name may be in ZooKeeper already, and would then be refused. */
+/* Returns a CreateTopics request that validates the config of a topic which the brokers do not know yet. The request
+ * uses a made-up topic name, because Kafka would refuse the real name if ZooKeeper already has it. */
 static Request *stand_in_request(const struct proposal *p)
 {
     Request *r = trial_topic_request();
@@ -70,13 +70,14 @@ static void await_thread_counts(
     }
 }
 
-/* Before Kafka 2.7, a topic that is not in ZooKeeper gets UNKNOWN_SERVER_ERROR, like a value whose validator throws. */
-static bool means_unknown_topic(const struct live_brokers *r, const struct proposal *p, const struct result *verdict)
+/* Returns whether the result means that the broker does not know the topic. Before Kafka 2.7, a topic that is not in
+ * ZooKeeper gets UNKNOWN_SERVER_ERROR, but so does a value whose validator throws an exception. */
+static bool means_unknown_topic(const struct live_brokers *r, const struct proposal *p, const struct result *outcome)
 {
-    if (verdict->code != KERR_UNKNOWN_SERVER_ERROR || p->entity->kind != ENTITY_TOPIC)
+    if (outcome->code != KERR_UNKNOWN_SERVER_ERROR || p->entity->kind != ENTITY_TOPIC)
         return false;
     return !lookup_topic_exists(r->mirror, p->entity->name) ||
-           (verdict->message && g_str_has_suffix(verdict->message, " does not exist."));
+           (outcome->message && g_str_has_suffix(outcome->message, " does not exist."));
 }
 
 /* Asks one broker to validate the proposal. Returns 0, EINVAL if it is invalid, ENOENT if the broker does not know the
@@ -89,26 +90,26 @@ static int validate_on_broker(
     g_autoptr(Request) request = v(p);
     request_send_to(request, r->client, r->mirror, id);
     g_autoptr(GArray) results = request_wait(request) ? request_results(request) : NULL;
-    struct result verdict = {
+    struct result outcome = {
             .code = results ? KERR_UNKNOWN_SERVER_ERROR : KERR_REQUEST_TIMED_OUT, .message = request->why};
     if (results && results->len == 1)
-        verdict = g_array_index(results, struct result, 0);
-    bool of_stand_in = verdict.code == KERR_POLICY_VIOLATION || verdict.code == KERR_INVALID_REPLICATION_FACTOR;
-    if (verdict.code == KERR_NONE || (v == stand_in_request && of_stand_in))
+        outcome = g_array_index(results, struct result, 0);
+    bool of_stand_in = outcome.code == KERR_POLICY_VIOLATION || outcome.code == KERR_INVALID_REPLICATION_FACTOR;
+    if (outcome.code == KERR_NONE || (v == stand_in_request && of_stand_in))
         return 0;
     g_clear_pointer(why, g_free);
-    const char *message = verdict.message && *verdict.message ? verdict.message : kafka_error_name(verdict.code);
-    int err = error_meaning(verdict.code).err;
-    if (v != stand_in_request && means_unknown_topic(r, p, &verdict))
+    const char *message = outcome.message && *outcome.message ? outcome.message : kafka_error_name(outcome.code);
+    int err = error_meaning(outcome.code).err;
+    if (v != stand_in_request && means_unknown_topic(r, p, &outcome))
         return explain(ENOENT, why, "broker %d: %s", id, message);
     if (request->err == EOPNOTSUPP)
         return explain(EOPNOTSUPP, why, "broker %d is too old for %s", id, request->question.request->name);
-    if (err == EINVAL || verdict.code == KERR_UNKNOWN_SERVER_ERROR) /* a validator has thrown an exception */
+    if (err == EINVAL || outcome.code == KERR_UNKNOWN_SERVER_ERROR) /* a validator has thrown an exception */
         return explain(EINVAL, why, "broker %d rejects it: %s", id, message);
     return explain(err == ENOENT ? ENOENT : EIO, why, "broker %d: %s", id, message);
 }
 
-/* Validates the cluster-wide default, which must suit every broker. */
+/* Asks each broker to validate a cluster-wide default, until one rejects it. The default must suit every broker. */
 static int validate_on_all_brokers(
         const struct live_brokers *r, const GArray *ids, const struct proposal *p, char **why)
 {
@@ -120,8 +121,8 @@ static int validate_on_all_brokers(
     return worst;
 }
 
-/* Before Kafka 2.3, only CreateTopics can validate a topic's keys. It also rejects unknown keys, which such a broker
- * ignores in a znode. So this sends only the changed keys, and returns EIO (undecided) for an unknown one. */
+/* Validates a topic's config with CreateTopics, the only way before Kafka 2.3. It sends only the changed keys, and
+ * returns EIO (undecided) for an unknown one, because that request rejects unknown keys, but a znode may have them. */
 static int validate_on_old_controller(const struct live_brokers *r, const struct proposal *p, char **why)
 {
     g_autoptr(GHashTable) config = g_hash_table_new(g_str_hash, g_str_equal);
@@ -136,7 +137,7 @@ static int validate_on_old_controller(const struct live_brokers *r, const struct
         return EIO;
     if (err != 0 || !g_hash_table_contains(config, FORMAT_VERSION))
         return err;
-    /* Kafka 1.1 accepts any text for this key, so its verdict counts only if it rejects nonsense. */
+    /* Check that the controller rejects a nonsense version, because Kafka 1.1 accepts any text for this key. */
     g_hash_table_insert(config, (char *)FORMAT_VERSION, (char *)"none");
     if (validate_on_broker(r, lookup_controller(r->mirror), stand_in_request, &changes, why) == EINVAL)
         return 0;
@@ -165,11 +166,11 @@ static int validate(
     g_autoptr(GArray) ids = lookup_brokers(r->mirror);
     g_autofree char *why = NULL;
     int err;
-    /* An empty config is always valid, even for a name that a broker would reject. */
+    /* Accept an empty config without asking. It is always valid, even for an entity name that a broker rejects. */
     if (e->kind != ENTITY_BROKER && g_hash_table_size(config) == 0)
         return 0;
-    if (e->kind == ENTITY_IP &&
-            strchr(e->name, ':')) /* brokers take IPv6 addresses from znodes, but not from requests */
+    /* Skip the validation for an IPv6 address, because brokers accept one in a znode but not in a request. */
+    if (e->kind == ENTITY_IP && strchr(e->name, ':'))
         return 0;
     if (ids->len == 0)
         return explain(ETIMEDOUT, ret_why, "no broker is registered");

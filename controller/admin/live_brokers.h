@@ -11,5 +11,5 @@ struct live_brokers {
     struct mirror *mirror; /* the tree in which the brokers are registered */
 };
 
-/* `brokers` is borrowed. The port has no describe(), because readers/settings.h asks live brokers itself. */
+/* The result borrows `brokers`. Its describe() is NULL, because readers/settings.h asks live brokers directly. */
 struct brokers_port live_brokers_port(struct live_brokers *brokers);

@@ -4,7 +4,7 @@
 #include "controller/admin/admin.h"
 #include "controller/wire/messages.h"
 
-/* Call this for a request that the cluster does not support. */
+/* Returns the phrase for a request that the cluster does not support. */
 const char *old_kafka_advice(const struct admin *a, const struct wire_message *request);
-/* Call this for a znode whose data the cluster cannot describe. */
+/* Returns the phrase for a znode whose data the cluster has no request to read. */
 const char *old_kafka_advice_for_path(const struct admin *a, const char *path);

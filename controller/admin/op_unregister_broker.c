@@ -1,5 +1,5 @@
-/* Unregistering a KRaft broker. The checks are made here, because Kafka unregisters even a broker that holds the only
- * replica of a partition. */
+/* Unregisters a KRaft broker. It refuses a broker that runs or has replicas, because Kafka unregisters even a broker
+ * that holds the only replica of a partition. */
 #include "controller/admin/reassign/mover/mover.h"
 #include "controller/admin/record.h"
 #include "controller/admin/undo.h"
@@ -77,7 +77,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     struct unregistration *op = state;
     int32_t broker = op->broker;
     g_autofree char *why = NULL;
-    mover_begin_write(a->mover, plan); /* No waiting move may start between the checks and the request. */
+    mover_begin_write(a->mover, plan); /* Keep queued moves from starting until this write has ended. */
     if (!admin_reread(a, "/brokers/topics", plan))
         return;
     if (lookup_is_registered(a->mirror, broker))
@@ -114,7 +114,7 @@ static bool is_unregistered(struct mirror *tree, const void *broker)
     return !mirror_exists(tree, path);
 }
 
-/* The response has no list of results, so writer_call() reports only a failure, and the outcome is set here. */
+/* Sends UnregisterBroker and records its outcome. writer_call() would not, because the response lists no items. */
 static void send_request(const struct admin *a, void *state, struct plan *plan)
 {
     const struct unregistration *op = state;
@@ -127,7 +127,7 @@ static void send_request(const struct admin *a, void *state, struct plan *plan)
     else if (response ? error_meaning(response->ErrorCode).effect == EFFECT_UNKNOWN : r->question.sent)
         outcome_unknown(plan, NULL);
     admin_await_shown(a, "/brokers/topics", is_unregistered, &op->broker, plan);
-    /* The tree has an unreadable config for a fenced broker, which must disappear with the broker. */
+    /* Read the brokers' configs again, so that the tree drops the unreadable config of the fenced broker. */
     if (plan->type == PLAN_TXN)
         query_reread(a->write->query, "/config/brokers", NULL);
 }

@@ -64,8 +64,6 @@ void position_append(GString *out, const char *topic, int32_t partition, int64_t
     g_string_append_c(out, '\n');
 }
 
-/* ---- an export of several groups ---- */
-
 /* Reads the first CSV field, a group id, which can contain commas and quotes. Returns the text after the field and its
  * comma, or NULL if there is no comma. */
 static const char *take_csv_field(const char *line, GString *field)
@@ -107,7 +105,7 @@ static bool select_line(struct arena *memory, const char *line, const char *grou
         return json_fail(ret_why, "expected GROUP,TOPIC,PARTITION,OFFSET, as in the other lines");
     if (!line_parse(memory, fields, parse_fields, &(position_list){0}, ret_why))
         return false;
-    /* Kafka puts quotes around an id that has a space. */
+    /* Strip trailing spaces only from an unquoted id, because Kafka puts quotes around an id that has a space. */
     g_autofree char *name = group_file_name(*line == '"' ? id->str : g_strchomp(id->str));
     if (strcmp(name, group) == 0)
         g_string_append_printf(selected, "%s\n", fields);
@@ -136,8 +134,6 @@ bool positions_select_group(const char *text, const char *group, bool expected, 
     *ret = is_export ? g_strdup(selected->str) : NULL;
     return true;
 }
-
-/* ---- JSON ---- */
 
 static bool parse_entry(struct arena *memory, const cJSON *entry, struct position *p, char **ret_why)
 {

@@ -5,7 +5,7 @@
 
 enum position_kind { POSITION_OFFSET, POSITION_EARLIEST, POSITION_LATEST, POSITION_TIME, POSITION_NONE };
 
-/* The only field after the position that is not ignored. Its value is percent-encoded. */
+/* Begins the optional field after the position, whose value is percent-encoded. Other extra fields are ignored. */
 #define METADATA_FIELD "metadata="
 
 struct position {
@@ -22,8 +22,9 @@ typedef WIRE_ARRAY(struct position) position_list;
 bool positions_from_lines(struct arena *memory, const char *text, position_list *ret, char **ret_why);
 /* Picks one group's lines from an export of several groups, which has lines of GROUP,TOPIC,PARTITION,OFFSET. `group` is
  * the name of the group's directory. Sets `*ret` to those lines without their first field, or to NULL if the text is
- * not an export. A line with a numeric topic name fits both forms. A text with only such lines counts as an export only
- * if `expected` is true. Returns false with a reason if an export has a bad line. The caller frees both results. */
+ * not an export. If all topic names are numeric, the lines also parse as TOPIC,PARTITION,POSITION, and count as an
+ * export only with `expected`. Returns false with a reason if an export has a bad line. The caller frees both
+ * results. */
 bool positions_select_group(const char *text, const char *group, bool expected, char **ret, char **ret_why);
 /* Parses lines of GROUP,TOPIC,PARTITION,OFFSET, and ignores their groups. Returns false if a line is bad. */
 bool positions_from_export(struct arena *memory, const char *text, position_list *ret);

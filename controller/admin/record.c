@@ -8,8 +8,8 @@
 #include "fs/tree/path.h"
 
 enum {
-    MAX_LIST = 3000,     /* bytes in one line; system logs cut long ones */
-    MAX_COMMAND = 60000, /* the journal cuts longer lines */
+    MAX_LIST = 3000,     /* the bytes of a list in one line, because system logs cut long lines */
+    MAX_COMMAND = 60000, /* the bytes of a logged undo command, because the journal cuts longer lines */
 };
 
 struct part_steps {
@@ -79,10 +79,10 @@ static void write_record(struct record *r, enum txn_fate fate)
     }
     if (lines->len == 0)
         return;
-    /* The undo step of a config's previous write is replaced only if the outcome of this write is known. Otherwise that
-     * step may still be needed. */
+    /* Let these steps replace those of the config's previous write only if this write has certainly been applied.
+     * Otherwise the older steps may still be needed. */
     bool is_certain = fate == TXN_COMMITTED && !r->in_doubt;
-    for (guint i = r->parts ? r->parts->len : 0; i-- > 0;) { /* The script has the newest steps first. */
+    for (guint i = r->parts ? r->parts->len : 0; i-- > 0;) { /* Go backwards, as each call adds at the top. */
         struct part_steps *part = r->parts->pdata[i];
         undo_script_add(r->undo, UNDO_OTHER, part->steps, is_certain ? g_steal_pointer(&part->config_write) : NULL);
     }
@@ -169,7 +169,7 @@ void record_close(const struct request *request, struct plan *plan)
         return;
     r->user = request->user;
     r->is_restoration = request->context == CONTEXT_RESTORATION;
-    /* A removal has an effect even with nothing to undo. For example, it cancels moves that have not begun. */
+    /* Record a removal even if there is nothing to undo. For example, it can cancel moves that have not begun. */
     r->has_effect |= request->type == REQ_UNLINK;
     if (r->sent || !waits)
         add_change(r,
@@ -177,7 +177,7 @@ void record_close(const struct request *request, struct plan *plan)
                 : creates                                                 ? OP_CREATE
                                                                           : OP_SET,
                 path);
-    if (creates) { /* the path already has this name */
+    if (creates) { /* Do not list a name that the logged path already ends with. */
         g_hash_table_remove(r->done, path_name(path));
         g_hash_table_remove(r->unknown, path_name(path));
     }

@@ -7,8 +7,8 @@
 
 enum {
     SHOW_MS = 10000,
-    /* The shorter wait once the broker has caught up with the controller. It applies configs and ACLs just after it
-     * reports their metadata offset. The change may also never appear, because a later write has replaced it. */
+    /* How much longer to wait once the broker has caught up with the controller. A broker applies configs and ACLs just
+     * after it reports their metadata offset. The wait is short because a later write may have replaced the change. */
     SHOW_CONFIRMED_MS = 1000,
 };
 
@@ -36,7 +36,7 @@ bool tree_node_reread(const struct admin *a, const char *path, struct tree_node 
     return true;
 }
 
-/* This polls, because Kafka does not announce that a broker has applied a change. */
+/* Polls with growing pauses, because Kafka does not tell clients when a broker has applied a change. */
 void admin_await_topics(const struct admin *a, const char *path, GPtrArray *topics, tree_shows *shows, const void *arg,
         struct plan *plan)
 {

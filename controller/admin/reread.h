@@ -1,10 +1,10 @@
 #pragma once
-/* Refreshes a polled tree before an operation, and afterwards waits until it shows the change. All functions block. */
+/* Polls the tree of a kafka:// cluster before an operation, and afterwards until it shows the change. These block. */
 #include "controller/admin/write.h"
 
-/* Calls query_reread(). If that fails, it refuses the plan and returns false. */
+/* Polls the part of the tree with `path`, once per write. If that fails, it refuses the plan and returns false. */
 bool admin_reread(const struct admin *a, const char *path, struct plan *plan);
-/* Reads one node, after admin_reread() on a polled cluster. `ret->shown` is the value from before the refresh. Returns
+/* Reads one node from the tree, and polls it first on kafka://. `ret->shown` is the value from before the poll. Returns
  * false if it has refused the plan. */
 bool tree_node_reread(const struct admin *a, const char *path, struct tree_node *ret, struct plan *plan);
 

@@ -6,7 +6,7 @@
 #include "controller/kafka/lookup.h"
 #include "controller/readers/reread.h"
 
-/* Returns false if the operation has ended early. */
+/* Runs `step` unless it is NULL. Returns false if the plan is now a refusal or has nothing to do. */
 static bool run_step(operation_step *step, const struct admin *a, void *op, struct plan *plan)
 {
     if (step)
@@ -14,7 +14,7 @@ static bool run_step(operation_step *step, const struct admin *a, void *op, stru
     return plan->type == PLAN_TXN;
 }
 
-/* Logs the warnings that a refusal has replaced in the plan, because they still apply to the part that was done. */
+/* Logs the warnings of a partly applied write. Its refusal has overwritten them in the plan, but they still hold. */
 static void log_warnings(const struct admin *a, const char *warnings)
 {
     g_auto(GStrv) lines = g_strsplit(warnings ? warnings : "", "\n", -1);
@@ -22,8 +22,8 @@ static void log_warnings(const struct admin *a, const char *warnings)
         journal_error(a->errors, 0, "/", "%s", *line);
 }
 
-/* Runs the steps for -o confirm. confirm/confirm.c decides about a plan only when it is complete, which is too late for
- * an operation that takes effect in `execute`. Such an operation is therefore stopped here if the write is held. */
+/* Runs the steps for -o confirm. If the write must be held and `execute` would take effect at once, this refuses the
+ * plan to stop the operation. confirm/confirm.c holds other writes later, when their plan is complete. */
 static void run_review_steps(const struct admin *a, const struct operation *type, const struct operation_way *way,
         void *op, struct plan *plan)
 {

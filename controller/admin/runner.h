@@ -1,7 +1,7 @@
 #pragma once
 /* Runs an admin operation, and decides its outcome: done, partly done, unknown or refused. Each operation is one op_*.c
  * file with one struct operation. The steps run in this order: prepare, guard, validate, review, foresee, rehearse,
- * undo, execute. The steps foresee and rehearse run only for a write that is about to be held. */
+ * undo, execute. The steps foresee and rehearse run only if the write is about to be held for a confirmation. */
 #include "controller/admin/executor.h"
 #include "controller/admin/write.h"
 
@@ -25,12 +25,12 @@ struct operation {
     /* Tells the write's review, if it has one, what would change and what would be lost. It also runs for PLAN_NOTHING.
      * It changes the plan's type only to refuse, for example if the current state cannot be read. It is required. */
     operation_step *review;
-    /* `znodes` adds to the plan's transaction. `requests` sends requests to brokers (writer.h). */
+    /* The steps in `znodes` add to the plan's transaction. Those in `requests` send requests to brokers (writer.h). */
     struct operation_way znodes, requests;
     /* Records how to undo the change (undo.h), only with admin.checks_writes. It runs before `execute`, and again if
      * `execute` is known to have applied only a part. It is required. */
     operation_step *undo;
-    bool in_brokers; /* the data is not in ZooKeeper, so a zk:// cluster also gets `requests` */
+    bool in_brokers; /* brokers store the data, not ZooKeeper, so `requests` is used on zk:// too */
 };
 
 /* Runs the steps of `type` on the state `op`. If `plan` already has a transaction, the operation adds to it. */
@@ -42,12 +42,10 @@ bool refuse_if_query_failed(struct query *q, struct plan *plan);
 /* Merges `more` into `plan`, which must be a PLAN_TXN, and clears `more`. A refusal in `more` refuses `plan` too. */
 void admin_merge_plans(struct plan *plan, struct plan *more);
 
-/* ---- how `execute` reports work that it does outside the transaction ---- */
-
-/* Reports that a part of the change has taken effect. `name` is its topic or partition, or NULL if the written path
- * already names it. */
+/* `execute` reports work outside the transaction with the next three functions. This one reports that a part of the
+ * change has taken effect. `name` is its topic or partition, or NULL if the written path already names it. */
 void outcome_done(struct plan *plan, const char *name);
 /* Reports that a part may have taken effect. Give the reason with outcome_failed(). */
 void outcome_unknown(struct plan *plan, const char *name);
-/* Like plan_refuse(), but an earlier failure in the plan goes to `.state/errors`. */
+/* Refuses the plan with this error. If the plan is already refused, the earlier error goes to `.state/errors`. */
 void outcome_failed(const struct admin *a, struct plan *plan, int err, const char *fmt, ...) G_GNUC_PRINTF(4, 5);

@@ -43,7 +43,7 @@ static int compare_targets(const void *a, const void *b)
 struct expansion {
     struct query *query;
     const struct group *group;
-    GHashTable *taken; /* the names of partitions, and TOPIC-* */
+    GHashTable *taken; /* the set of the TOPIC-PARTITION and TOPIC-* names that already have targets */
     target_list *targets;
 };
 
@@ -55,7 +55,8 @@ static void add_target(struct expansion *e, const struct topic_info *topic, int3
             false};
     if (!g_hash_table_add(e->taken, (char *)target_name(e->query, &t)))
         return;
-    /* A line that the file shows can be written back, even if its offset is out of range or its topic is gone. */
+    /* Accept the committed offset unchecked, even if it is out of range or its topic is gone, so that the lines of an
+     * offsets file can always be written back. */
     if (p->kind == POSITION_OFFSET && t.committed >= 0 && p->value == t.committed && !p->metadata) {
         t.offset = t.committed;
         t.unchanged = true;
@@ -80,7 +81,8 @@ static void add_all_partitions(struct expansion *e, const struct topic_info *top
     for (int32_t k = 0; topic->gone && p->kind == POSITION_NONE && e->group && k < e->group->offsets.n; k++)
         if (strcmp(e->group->offsets.items[k].topic, topic->name) == 0)
             add_target(e, topic, e->group->offsets.items[k].partition, p);
-    if (topic->partitions.n == 0 && e->targets->n == before) /* add_target() then reports why there are no partitions */
+    /* If the topic has no partitions, add an impossible one, so that add_target() fails the query with the reason. */
+    if (topic->partitions.n == 0 && e->targets->n == before)
         add_target(e, topic, INT32_MAX, p);
 }
 
@@ -172,7 +174,7 @@ static void resolve_offset(
         t->unchanged = t->offset <= t->start && (checked || t->position->kind == POSITION_EARLIEST);
 }
 
-/* Refreshes the topics in the tree, because the undo steps and a held write use their ids. */
+/* Reads the targets' topics into the tree again, because undo steps and confirmations check the topic ids. */
 static bool reread_topics(const struct admin *a, const target_list *targets, struct plan *plan)
 {
     bool one = targets->items[0].topic == targets->items[targets->n - 1].topic;
@@ -258,8 +260,8 @@ void targets_pin(const struct admin *a, const target_list *targets)
             has_guess |= t->is_guess;
         }
     }
-    /* A guess is not replaced by its number. That number could equal the current offset, and the confirmed write would
-     * then differ from its preview. */
+    /* Keep the written text if an offset is only a guess. The guessed number could equal the current offset, and the
+     * confirmed write would then differ from its preview. */
     if (!has_guess)
         review_pin(a->write->review, lines->str);
 }
@@ -269,8 +271,8 @@ static const char *shown_offset(struct query *q, int64_t offset)
     return offset < 0 ? "none" : query_format(q, "%" PRId64, offset);
 }
 
-/* Counts the messages between the old and the new offset. A group without an offset may start anywhere, so the worst
- * case is counted. */
+/* Counts the messages that the new offset skips or deletes. A missing old offset counts as the partition's start, and a
+ * missing new one as its end, because a group without an offset may start anywhere. */
 static int64_t count_passed(const struct target *t, bool from_start)
 {
     int64_t now = from_start || t->committed < 0 ? t->start : t->committed;

@@ -168,7 +168,7 @@ void undo_limit(struct plan *plan, const char *name, const char *before, const c
     g_autofree char *command = g_strdup_printf("echo %s > .state/admin/%s", before, name);
     g_autofree char *step = g_strdup_printf("restore %s %s %s\n", name, after, before);
     undo_add(plan, command, step);
-    /* A limit affects the cluster only through reassignments, which have their own records. */
+    /* Do not count a limit as a change of the cluster. It acts only through moves, which have their own records. */
     r->alters_cluster = false;
     if (!during_moves || strcmp(before, "none") != 0)
         return;

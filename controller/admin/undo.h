@@ -1,7 +1,7 @@
 #pragma once
 /* Records how to undo a change, in two forms. The log gets commands, which an operator can choose to paste. The script
- * `.state/undo` gets steps. It runs only the harmless ones, and only if their conditions still hold. File names are
- * relative to the mount's root. Pure. */
+ * `.state/undo` gets steps. The script runs only harmless steps, and only if their conditions still hold. File names
+ * are relative to the mount's root. Pure. */
 #include "fs/tree/policy.h"
 
 /* Begins the comment of a step that the script leaves out. */
@@ -12,18 +12,17 @@ extern const char undo_functions[];
 
 /* Returns a one-line shell command that writes exactly these bytes. `redirection` is ">" or ">>". */
 char *undo_write_command(const char *data, size_t len, const char *redirection, const char *file);
-/* Adds `test FILE JSON` to a condition. `test` is "has" or "lacks"; white space does not count. */
+/* Adds the condition that `file` contains `json` (`test` is "has") or does not ("lacks"), ignoring white space. */
 void undo_require(GString *condition, const char *test, const char *file, const char *json);
 /* Adds the condition that the topic has not been created, deleted or replaced in the meantime. */
 void undo_require_same_topic(GString *condition, struct mirror *m, const char *topic);
 
 /* Records a step that runs `command` if `condition` holds. */
 void undo_step(struct plan *plan, const char *condition, const char *command);
-/* Call this after the step that removes a throttle from `file`. The script then warns if the file still has a throttle
- * when the script ends. */
+/* Makes the script warn at its end if `file` still has a throttle. Call it after the step that removes the throttle. */
 void undo_watch_throttle(struct plan *plan, const char *file);
-/* Records the undo of a change to `.state/admin/NAME`. The script keeps the limit until the moves that the script has
- * started are over. */
+/* Records how to undo a change of the limit `.state/admin/NAME` (throttle or max_moves). The script keeps the new limit
+ * until the moves that the script has started are over. */
 void undo_limit(struct plan *plan, const char *name, const char *before, const char *after, bool during_moves);
 /* Records a change that the script must not or cannot undo. The script gets only a comment with the reason and
  * `command`, which is NULL if the change cannot be undone. */

@@ -9,7 +9,7 @@
 /* The undo steps of one change. There can be a hundred thousand of these, so each is one allocation. */
 struct steps {
     GList link;                 /* in `changes` */
-    struct config_write *write; /* NULL unless this is the latest write of a config */
+    struct config_write *write; /* the config write that these steps undo; NULL unless it is the latest of its file */
     enum undo_kind kind;
     char text[];
 };
@@ -92,7 +92,7 @@ static void remove_steps(struct undo_script *s, struct steps *steps)
     g_free(steps);
 }
 
-/* Removes the steps that `added` takes over from the previous write of its config. */
+/* Replaces steps of a config's previous write with a comment, for each key whose step in `added` undoes both writes. */
 static void replace_previous(struct undo_script *s, struct steps *previous, const struct steps *added)
 {
     g_autoptr(GString) rest = g_string_new(previous->text);
@@ -164,7 +164,7 @@ void undo_script_free(struct undo_script *s)
     g_free(s);
 }
 
-/* Returns the newest steps of kind UNDO_MOVES, or NULL if there are none or a throttle has changed since. */
+/* Returns the newest steps that undo moves, or NULL if there are none or a throttle has changed since those moves. */
 static GList *last_moves(const struct undo_script *s)
 {
     GList *l = s->changes.head;
@@ -261,7 +261,7 @@ static GString *script_head(struct mirror *m)
     return out;
 }
 
-/* The caller holds the lock. */
+/* Returns the script's last lines, which report what was not undone and run `last_step`. The caller holds the lock. */
 static GString *script_tail(const struct undo_script *s, const char *last_step)
 {
     GString *out = g_string_new(NULL);
@@ -284,7 +284,7 @@ static GString *script_tail(const struct undo_script *s, const char *last_step)
     return g_string_append(out, "\nexit $status\n");
 }
 
-/* The script can have megabytes, so it is written once, into memory of its exact size. */
+/* The text is built in one allocation of its exact size, because it can have megabytes. */
 struct bytes *undo_script_text(struct undo_script *s, struct mirror *m, const char *last_step)
 {
     g_autoptr(GString) head = script_head(m);

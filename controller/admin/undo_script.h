@@ -5,7 +5,7 @@
 
 struct undo_script;
 
-/* Beyond `max_bytes` the oldest steps are dropped, and the script says so. */
+/* Returns an empty script. When its steps exceed `max_bytes`, the oldest are dropped, and the script says so. */
 struct undo_script *undo_script_new(size_t max_bytes);
 void undo_script_free(struct undo_script *s); /* accepts NULL */
 
@@ -27,19 +27,19 @@ struct config_write {
 struct key_step {
     char *first;    /* the value that the step restores, or NULL if it removes the key */
     char *lines;    /* the step, as it stands in the script */
-    bool is_merged; /* it replaces the step of the file's previous write */
+    bool is_merged; /* the step replaces the one for this key from the file's previous write */
 };
 struct config_write *config_write_new(const char *path, const char *result);
-/* Accepts NULL. */
-void config_write_free(struct config_write *w);
-/* Copies the step. */
+void config_write_free(struct config_write *w); /* accepts NULL */
+/* Stores a copy of `step` under `key`. */
 void config_write_add(struct config_write *w, const char *key, const struct key_step *step);
 
-/* Takes ownership of `write`, which is NULL unless the steps undo a config write that is known to have been applied. */
+/* Adds the undo steps of one change, and takes ownership of `write`. `write` is NULL unless the steps undo a config
+ * write that is known to have been applied. */
 void undo_script_add(struct undo_script *s, enum undo_kind kind, const char *steps, struct config_write *write);
-/* Returns whether the latest write of this config has a step for the key, and has left the state with the digest
- * `state`. With `of_all`, it must also be the latest write of any config. Sets `*ret_first` to a copy of the step's
- * `first`. */
+/* Looks for a step for `key` in the latest write of this config, whose `result` must equal `state`. With `of_all`, no
+ * other config may have been written since. Returns whether it has found the step, and then sets `*ret_first` to a copy
+ * of the value that the step restores. */
 bool undo_script_find_step(
         struct undo_script *s, const char *path, const char *key, const char *state, bool of_all, char **ret_first);
 /* Prevents merging a later write with the latest write of this config, whose steps stay in the script. */

@@ -9,11 +9,11 @@ struct write_context {
     struct query *query;           /* the write's deadline, and what it has read so far */
     struct review *review;         /* NULL if the write cannot be held */
     GArray *started;          /* struct reassignment_entry: the moves that the transaction starts; NULL if not known */
-    bool has_prepared;        /* write_prepare_connections() has nothing left to do */
+    bool has_prepared;        /* the write's connections are already being opened, or need not be */
     bool has_notifications;   /* an operation has already added its config change notifications to the transaction */
-    unsigned deletion_pauses; /* how often writer_outwait_deletion() has slept */
+    unsigned deletion_pauses; /* how often the write has slept until a deleted topic's name is free */
     int64_t throttled_ms;     /* until when the controller mutation quota delays requests, or 0 if it never has */
-    bool is_step;             /* see write_begin_step() */
+    bool is_step;             /* the write is a step of --diff or --apply, and does not wait to see its change */
 
     /* These cache results, so that a write of many topics does not compute them again for each topic. */
     struct expected_usage usage;
@@ -27,11 +27,11 @@ struct write_context {
 /* Initializes `w`, and returns a copy of `shared` that points to it. The write's operations run with that copy. */
 struct admin write_begin(
         const struct admin *shared, struct write_context *w, const struct request *request, struct review *review);
-/* Begins a write for one step of --diff or --apply (repository/repository.h). The caller has just read the tree, and
- * reads it again after the last step, so the operations do neither. Each request has its own deadline. The guard
- * against changing a protected key is off, because somebody reviews the directory. */
+/* Like write_begin(), for one step of --diff or --apply (repository/repository.h). The caller polls the tree before the
+ * first step and after the last, so the operations skip those polls. Each request has its own deadline. The guard
+ * against changing a protected key is off, because somebody reviews the files that are applied. */
 struct admin write_begin_step(const struct admin *shared, struct write_context *w);
-/* On a polled cluster, starts to open the connection for the change, so that this overlaps with the write's reads. It
+/* On kafka://, starts to open the connection that will carry the change, so that connecting overlaps with the reads. It
  * does not wait. */
 void write_prepare_connections(const struct admin *a);
 void write_end(struct write_context *w);

@@ -16,8 +16,8 @@ bool writer_refuse_overlong(const char *text, const char *what, struct plan *pla
     return len > MAX_PROTOCOL_STRING;
 }
 
-/* In ZooKeeper mode, a broker can miss the metadata update that completes a request. It then reports the success only
- * when the request's timeout expires, so that must happen while the write still waits for a response. */
+/* Leaves a margin before the write's deadline. In ZooKeeper mode, a broker can miss the metadata update that completes
+ * a request. It then reports success only when the request's timeout expires, and the write must still be waiting. */
 int32_t writer_timeout_ms(const struct admin *a)
 {
     enum { MAX_MARGIN_MS = 2000 };
@@ -50,15 +50,15 @@ static void report_failure(
 }
 
 /* Returns whether the error may come from a second delivery of this request, after the first has succeeded. "Marked for
- * deletion" is no such error: in ZooKeeper mode, a deleted topic leaves Metadata before its name is free. */
+ * deletion" does not count, because it comes from an older topic of that name whose deletion is unfinished. */
 static bool may_answer_repetition(const Request *r, const struct result *result)
 {
     bool awaits_deletion = result->message && strstr(result->message, "marked for deletion");
     return result->code != KERR_NONE && result->code == r->error_if_repeated && !awaits_deletion;
 }
 
-/* Stores the result's error in `r`. Returns true if the change may have been applied despite the error. A transient
- * error of that kind is reported as a timeout. */
+/* Stores the result's error in `r`, and returns true if the change may have been applied despite the error. If such an
+ * error is transient, it is stored as ETIMEDOUT. */
 static bool take_error(Request *r, const struct result *result)
 {
     request_check(r, result->code, result->message);
@@ -221,7 +221,7 @@ static void validate(const struct admin *a, int32_t broker, Request *r, size_t n
     const struct result *result = &incomplete;
     for (guint i = 0; i < results->len; i++) {
         result = &g_array_index(results, struct result, i);
-        /* The controller mutation quota also throttles validations, which says nothing about validity. */
+        /* Stop at the first error. A topic that the controller mutation quota has throttled is not an error. */
         if (result->code != KERR_NONE && !(named && result->code == KERR_THROTTLING_QUOTA_EXCEEDED))
             break;
         result = results->len < n ? &incomplete : NULL;

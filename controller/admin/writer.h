@@ -19,9 +19,8 @@ Request *writer_api_versions(const struct admin *a);
 void writer_send(
         const struct admin *a, int32_t broker, Request *r, size_t n, const char *const *names, struct plan *plan);
 
-/* writer_call() and writer_result() split writer_send() for an operation that interprets results itself. writer_call()
- * returns the results (struct result) of the items. If the whole request fails, it reports that and returns an empty
- * array. */
+/* Sends the request and returns the results (struct result) of its items, for an operation that interprets them itself.
+ * If the whole request fails, it reports that and returns an empty array. */
 GArray *writer_call(
         const struct admin *a, int32_t broker, Request *r, size_t n, const char *const *names, struct plan *plan);
 /* Reports the result of one item. Returns false if the item has failed. */
@@ -41,18 +40,20 @@ void writer_validate(const struct admin *a, int32_t broker, Request *r, struct p
 /* Like writer_validate(), for a request with `n` topics. A refusal names the topic. */
 void writer_validate_each(const struct admin *a, int32_t broker, Request *r, size_t n, struct plan *plan);
 
-/* These three split writer_validate() for a caller that needs a verdict on each item. The second refuses the plan for a
- * request without a response. The third refuses it if `result` is an error or NULL; `name` may be NULL. */
+/* These three serve a caller that sends a validation itself, to get a result for each item. The first returns a route
+ * with a shorter deadline. The second refuses the plan for a request without a response. The third refuses the plan if
+ * `result` is an error or NULL; `name` may be NULL. */
 struct route writer_validation_route(const struct admin *a, int32_t broker);
 void writer_refuse_unvalidated(const struct admin *a, const Request *r, struct plan *plan);
 void writer_judge_validation(
         const struct admin *a, Request *r, const struct result *result, const char *name, struct plan *plan);
 
-/* In ZooKeeper mode, a deleted topic leaves Metadata before its name is free, and no request shows when it is free.
- * Returns whether this may be why a topic of CreateTopics was refused. */
+/* Returns whether CreateTopics may have refused this topic only because an earlier deletion is unfinished. In ZooKeeper
+ * mode, a deleted topic leaves Metadata before its name is free, and no request shows when it is free. */
 bool writer_suspects_deletion(const struct admin *a, const struct result *result);
-/* If writer_suspects_deletion() is true for a topic of the response, this sleeps and returns true, so that the caller
- * tries again. One write sleeps for three seconds at most. */
+/* Sleeps briefly and returns true if an unfinished deletion may explain a refused topic in the response. The caller
+ * then sends the request again. One write sleeps for three seconds at most. */
 bool writer_outwait_deletion(const struct admin *a, const Request *r);
-/* Like request_end_call(), for a validation. It repeats the request while writer_outwait_deletion() says so. */
+/* Waits for the response to a validation, and returns whether there is one. It repeats the request while an unfinished
+ * deletion may explain a refused topic. */
 bool writer_end_validation(const struct admin *a, Request *r, const struct route *route);
