@@ -72,8 +72,8 @@ static void rereading_clear(struct rereading *now)
     g_hash_table_unref(now->current);
 }
 
-/* Compares the directory with the cluster again. Brokers learn of a change a moment after it is acknowledged, and
- * Kafka does not announce that. So this repeats a reading that fails, and with `is_last`, one that finds changes. */
+/* Compares the directory with the cluster again. After changes were sent, it repeats a reading that fails, and with
+ * `is_last` also one that still differs, because brokers learn of a change a moment after it is acknowledged. */
 static struct rereading reread(struct run *r, bool is_last)
 {
     int64_t end_ms = monotonic_ms() + (r->has_sent ? SHOW_MS : 0);
@@ -98,8 +98,8 @@ static char *take_failure(struct rereading *now)
     return now->complaints.errors > 0 ? g_strjoinv("; ", (char **)lines->pdata) : NULL;
 }
 
-/* Kafka has no conditional writes. So after a wait, this checks that the changes which have not begun are still those
- * of the preview. */
+/* Complains if another client has changed something since the preview, unless this run has begun to change it too.
+ * Kafka has no conditional writes that would detect this. */
 static void check_preview_is_current(struct run *r)
 {
     __attribute__((cleanup(rereading_clear))) struct rereading now = reread(r, /* is_last= */ false);
@@ -188,7 +188,8 @@ static void apply_acls(struct run *r, enum acl_phase phase)
         complain(r->complaints, NULL, "%s", failure);
 }
 
-/* Sends the first parts of the queue, and puts back those that were not applied, as after a mutation quota error. */
+/* Sends one request for the first topic changes in the queue that have the same action. It puts back those that were
+ * not applied, as after a mutation quota error. */
 static void send_parts(struct run *r, GQueue *waiting)
 {
     __attribute__((cleanup(write_end))) struct write_context write;

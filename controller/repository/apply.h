@@ -12,11 +12,12 @@ struct apply_hooks {
 };
 
 enum apply_result {
-    APPLY_DONE,  /* Kafka has accepted every change, and none is known to be left. */
+    APPLY_DONE,  /* Kafka has accepted every change, and no later reading has shown one to be missing. */
     APPLY_STALE, /* Nothing was sent, because the cluster has changed since the preview. */
     APPLY_FAILED
 };
 
-/* This blocks. With `has_waited`, the preview is old, so it first checks that the cluster has not changed since. */
+/* Sends the changes, and blocks. Pass `has_waited` if time has passed since the preview. It then first checks that the
+ * cluster has not changed since. */
 enum apply_result changes_apply(
         struct changes *changes, bool has_waited, const struct apply_hooks *hooks, struct complaints *c);

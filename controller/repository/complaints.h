@@ -9,7 +9,8 @@ struct complaints {
     guint errors;
 };
 
-/* These add an error and a warning. Subjects with the same message share one line. `subject` may be NULL. */
+/* The first adds an error, and the second a warning. `subject` names a file or topic, and may be NULL. Subjects with
+ * the same message share one line. */
 void complain(struct complaints *c, const char *subject, const char *fmt, ...) G_GNUC_PRINTF(3, 4);
 void complaints_warn(struct complaints *c, const char *subject, const char *fmt, ...) G_GNUC_PRINTF(3, 4);
 /* Removes the complaints, and returns them as lines (char *). It does not reset `errors`. */

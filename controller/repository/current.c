@@ -31,7 +31,7 @@ static bool needs_subtree(const struct comparison_scope *s, const char *top)
     return false;
 }
 
-/* The brokers' addresses come with the topics, so those are always read. */
+/* The topics are always included, because the brokers' addresses come in the same Metadata response. */
 unsigned current_parts(const struct comparison_scope *s)
 {
     unsigned parts = SCOPE_TOPICS;
@@ -106,7 +106,8 @@ static void check_absence(const struct comparison_scope *s, GHashTable *missing,
     g_autoptr(GPtrArray) names = text_sorted_keys(missing);
     if (names->len == 0)
         return;
-    if (client_names_no_topics(q.readers->config.client)) { /* Such a request would create them. */
+    /* Do not ask by name if this cluster is known to create the topics that a request names. */
+    if (client_names_no_topics(q.readers->config.client)) {
         if (s->saves && check_topic_access(&q) == TOPICS_MAY_BE_HIDDEN)
             complain(
                     c, NULL, "it is unknown whether topic %s still exists: %s", (char *)names->pdata[0], q.failure.why);
@@ -155,7 +156,7 @@ static void add_quotas_or_acls(const struct comparison_scope *s, const char *par
             definition_set_acls(d, acls_decode(data));
         else
             definition_set_config(d, config_pairs(data));
-        if (d->config && g_hash_table_size(d->config) == 0) /* This user has only a password. */
+        if (d->config && g_hash_table_size(d->config) == 0) /* Skip a user who has a password but no quota. */
             g_hash_table_remove(all, path);
     }
 }
@@ -214,7 +215,8 @@ GHashTable *current_reread(const struct comparison_scope *s, struct complaints *
     query_init(&q, s->admin->readers, "/");
     unsigned parts = current_parts(s);
     g_autofree char *why = NULL;
-    /* A poll of the topics reads the configs only of new topics, so those of the `known` ones are read separately. */
+    /* Collect the directory's topics that the tree already has. Their configs must be read separately, because a poll
+     * of the topics reads only the configs of new ones. */
     g_autoptr(GPtrArray) paths = text_sorted_keys(s->wanted), known = g_ptr_array_new_with_free_func(g_free);
     for (guint i = 0; i < paths->len; i++)
         if (path_is_under(paths->pdata[i], PART_TOPICS) && mirror_exists(q.tree, paths->pdata[i]))

@@ -1,6 +1,6 @@
 #pragma once
-/* Reads the definitions that a polled cluster has now. If a definition may be missing from the result, that is an
- * error, unless it is ignored. These functions block. */
+/* Reads the definitions (definitions.h) that a kafka:// cluster has now. It reports an error for each that it may have
+ * missed, unless .kafkafsignore lists it. These functions block. */
 #include "controller/admin/admin.h"
 #include "controller/repository/repository.h"
 
@@ -8,12 +8,12 @@ struct comparison_scope {
     const struct admin *admin;
     const struct repository *repository;
     GHashTable *wanted; /* These are the directory's definitions. */
-    bool saves;         /* --save reads all parts, even those that the directory lacks. */
+    bool saves;         /* True for --save, which reads topics, quotas and ACLs even if the directory has none. */
 };
 
-/* Returns the parts (enum scope_part) that the first poll must read. */
+/* Returns which of topics, topic configs, quotas and ACLs the first poll must read, as bits of enum scope_part. */
 unsigned current_parts(const struct comparison_scope *s);
-/* Returns the definitions in the tree, as a table from definitions_new(). */
+/* Returns a table from the path of each definition in the cluster's tree to its struct definition. */
 GHashTable *current_read(const struct comparison_scope *s, struct complaints *c);
 /* Like current_read(), but polls the cluster first. */
 GHashTable *current_reread(const struct comparison_scope *s, struct complaints *c);

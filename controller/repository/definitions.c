@@ -80,8 +80,8 @@ char *definition_label(const char *path)
     return g_string_free(label, FALSE);
 }
 
-/* definition_file() escapes these names. Otherwise anybody who may name a group could put a .gitignore or
- * .gitattributes into the repository. */
+/* Returns whether the name begins with .git. Such a name is escaped in the repository, or anybody who may name a group
+ * could put a .gitignore or .gitattributes there. */
 static bool is_special_to_git(const char *name)
 {
     return g_ascii_strncasecmp(name, ".git", 4) == 0;

@@ -17,7 +17,7 @@ enum definition_type { DEFINES_TOPIC, DEFINES_QUOTA, DEFINES_ACLS };
 struct definition {
     enum definition_type type;
     char *path, *label;
-    char *origin;               /* This names its file in errors. It is NULL for the cluster's definitions. */
+    char *origin;               /* The definition's file, as errors name it. NULL for the cluster's definitions. */
     struct topic_counts counts; /* A count that the file leaves out is 0. */
     GHashTable *config;         /* char* -> char*; NULL if a topic's config is left out or was not needed */
     GArray *acls;               /* struct acl, sorted and without repetitions */
@@ -26,15 +26,15 @@ struct definition {
 /* Returns an empty table from paths to definitions, which it owns. */
 GHashTable *definitions_new(void);
 struct definition *definitions_add(GHashTable *definitions, const char *path);
-/* These take ownership. The first drops what a directory never manages: passwords and throttled replicas. */
+/* These take ownership of `config` or `acls`. Passwords and throttled replicas are dropped from `config`. */
 void definition_set_config(struct definition *d, GHashTable *config);
 void definition_set_acls(struct definition *d, GArray *acls);
 
-/* The caller frees the results of these. */
+/* These return the label and the file of the definition with this znode path. The caller frees the result. */
 char *definition_label(const char *path);
 char *definition_file(const char *path);
-/* Returns the path of the quota or ACL resource that a file stands for, or NULL with a reason. Only `tree` can know the
- * full form of a shortened name. */
+/* Returns the path of the quota or ACL resource that a file stands for, or NULL with a reason. If the name was
+ * shortened to fit into a file name, the full name is looked up in `tree`. */
 char *definition_path_of(struct mirror *tree, const char *file, const char **ret_why);
 /* Returns the paths (char *) of the directories that hold all quotas and ACLs. */
 GPtrArray *definition_parents(void);

@@ -8,7 +8,7 @@
 
 const char *const difference_kinds[N_DIFFERENCE_KINDS] = {"risky", "change", "manual"};
 
-/* The last digits of an ID depend on the new value but not the old, so they show later whether the change was made. */
+/* This many digits at the end of an ID ignore the old value, so they can show later whether the change was made. */
 enum { RESULT_DIGITS = 6 };
 
 /* Returns the config with each value in one standard spelling. A quota is printed as the double that Kafka stores. */

@@ -12,9 +12,9 @@ enum { ID_DIGITS = 16 };
 struct difference {
     enum difference_kind kind;
     char id[ID_DIGITS + 1];
-    const struct definition *old, *wanted; /* One of them may be NULL. */
+    const struct definition *old, *wanted; /* The cluster's and the directory's. One of them may be NULL. */
     const struct definition *subject;      /* This is `wanted`, or else `old`. */
-    char *effect;                          /* For a change, it is NULL until the preview. */
+    char *effect;                          /* The line's description. For a change, it is NULL until the preview. */
 
     /* apply.c tracks its progress in these fields. */
     guint steps_left;
@@ -31,7 +31,7 @@ GPtrArray *differences_find(const struct cluster_identity *cluster, GHashTable *
 void differences_sort_by_kind(GPtrArray *differences);
 /* Returns a table from the ID of each change to that change. */
 GHashTable *differences_by_id(const GPtrArray *differences);
-/* Returns the line, without a newline. The caller frees it. */
+/* Returns the line that --diff prints for `d`, without a newline. The caller frees it. */
 char *difference_line(const struct difference *d);
 /* Returns the edits (struct config_edit) of only those keys of a quota that differ. */
 GArray *difference_quota_edits(const struct dialect *dialect, const struct difference *d);

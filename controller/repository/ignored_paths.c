@@ -14,7 +14,8 @@ static bool matches(const char *pattern, const char *label)
     return fnmatch(pattern + is_negated(pattern), label, FNM_LEADING_DIR) == 0;
 }
 
-/* This compares only the text before the first wildcard, so it can return true although nothing matches. */
+/* Returns whether the pattern may match a path below `directory`. It compares only the text before the first wildcard,
+ * so it can return true although nothing matches. */
 static bool may_match_below(const char *pattern, const char *directory)
 {
     g_autofree char *prefix = g_strconcat(directory, "/", NULL);

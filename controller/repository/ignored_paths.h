@@ -1,5 +1,5 @@
 #pragma once
-/* The patterns of `.kafkafsignore`, which match labels (definitions.h). Pure. */
+/* The patterns of `.kafkafsignore`. They match labels, which are the paths that --diff prints. Pure. */
 #include <stdbool.h>
 #include "controller/repository/complaints.h"
 

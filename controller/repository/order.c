@@ -73,7 +73,7 @@ void acl_order_init(struct acl_order *order, const GPtrArray *differences)
         if (d->subject->type == DEFINES_ACLS && acl_resource_of(d->subject->path, &resource))
             add_steps(order, d, &resource);
     }
-    /* The resource Cluster comes last, because the administrator may lose the permission for the other removals. */
+    /* Remove the Allow entries of Cluster last, because the administrator may need them for the other removals. */
     g_ptr_array_sort(order->phases[REMOVE_ALLOW], cluster_last);
 }
 

@@ -2,16 +2,17 @@
 /*
  * Orders the changes of ACLs, so that nobody ever has an access that neither the old nor the new state gives. Pure.
  *
- * While the Allow entries of both states exist, so do the Deny entries of both. And a resource loses its last entry
- * only if the new state has none for it. Within a phase, any order of the entries is safe.
+ * Deny entries are added before Allow entries, and removed after them. Additions precede removals, so a resource loses
+ * its last entry only if the new state has none for it. Within a phase, any order of the entries is safe.
  */
 #include "controller/admin/acls/acl_batch.h"
 #include "controller/repository/differences.h"
 
-/* Topics and quotas come between the additions and the removals. */
+/* --apply runs the phases in this order. It changes topics and quotas between the additions and the removals. */
 enum acl_phase {
     ADD_DENY,
-    /* The first entries of the resource Cluster share one request, because one alone can lock out everybody else. */
+    /* If the resource Cluster has no entries yet, one request adds all of them, because a single entry can lock out
+     * everybody else. */
     ADD_FIRST_OF_CLUSTER,
     ADD_ALLOW,
     REMOVE_ALLOW,

@@ -126,7 +126,7 @@ static void parse_acls(const struct parsing *p)
     }
 }
 
-/* Checks the keys of a quota in JSON. config_text_whole() checks only those of key=value lines. */
+/* Checks the keys and values of a quota file in JSON. Files of key=value lines are checked while they are parsed. */
 static void check_quota_document(
         const struct parsing *p, const struct config_entity *e, const cJSON *doc, const struct bytes *stored)
 {
@@ -142,7 +142,7 @@ static void check_quota_document(
             reject(p, doc, item, "this key has no effect at the top level: move it into \"config\"");
 }
 
-/* Returns the first value that is no string, or else the document. */
+/* Returns the first value in "config" that is not a string, or else `doc`, so that an error can give a position. */
 static const cJSON *find_non_string_value(const cJSON *doc)
 {
     const cJSON *config = cJSON_GetObjectItemCaseSensitive(doc, "config");

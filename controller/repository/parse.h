@@ -4,5 +4,5 @@
 
 /* Returns the definitions of all files. `tree` is the cluster's, which decides what is valid. */
 GHashTable *repository_parse(const struct repository *r, struct mirror *tree, struct complaints *c);
-/* Returns only the definitions of TOPICS_FILE, and accepts those that are ignored. */
+/* Returns only the definitions of TOPICS_FILE. Unlike repository_parse(), it accepts topics that are ignored. */
 GHashTable *repository_parse_topics(const struct repository *r, struct complaints *c);

@@ -10,10 +10,11 @@ struct preview {
     struct changes *changes;
     const struct admin *admin;
     struct complaints *complaints;
-    GHashTable *reviews; /* the name of a topic -> the review of all its parts */
+    GHashTable *reviews; /* the name of a topic -> the struct review that describes all changes of that topic */
 };
 
-/* Returns a review that holds its write from the start, so that the runner stops each operation before `execute`. */
+/* Returns a review (admin/confirm/review.h) that always asks for confirmation, so that an operation describes its
+ * change but stops before making it. */
 static struct review *review_new(void)
 {
     struct review *r = g_new(struct review, 1);
@@ -70,14 +71,15 @@ static void preview_quota_or_acls(const struct preview *p, struct difference *d)
         preview_quota(p->admin, d, &plan);
     if (!r->stopped)
         report_refusal(p, d, plan.err, plan.reason);
-    /* A file orders.json names the resource "orders.json". A reviewer may miss that its Deny protects nothing. */
+    /* Warn of a new file such as orders.json. Its resource is "orders.json", so its Deny does not protect "orders". */
     if (!d->old && g_str_has_suffix(d->subject->path, ".json"))
         review_keep_warnings(r, "the ending .json counts as part of Kafka's name; if it is not, rename the file");
     take_review(d, r);
     g_clear_pointer(&p->admin->write->review, review_free);
 }
 
-/* Kafka cannot validate a change of ACLs, but since 2.8 it tells whether the user may make one. */
+/* Returns true if the cluster says that this user lacks Alter on the cluster, which a change of ACLs needs. Kafka tells
+ * that since 2.8, and has no request that validates such a change. */
 static bool lacks_alter_permission(const struct admin *a)
 {
     g_autoptr(Request) r = cluster_operations_request();
@@ -118,7 +120,7 @@ static void add_topic(const struct preview *p, struct difference *d)
             .config = config,
             .scope = d->wanted->config ? SCOPE_DOCUMENT : SCOPE_KEYS,
             .partitions = d->wanted->counts.partitions};
-    if (!d->old || d->old->counts.other_factor == 0) /* Otherwise the factor has a manual line. */
+    if (!d->old || d->old->counts.other_factor == 0) /* Mixed factors are left to the user to fix. */
         topic.replication_factor = d->wanted->counts.replication_factor;
     if (d->wanted->config)
         g_hash_table_foreach(d->wanted->config, add_edit, config);
@@ -140,8 +142,8 @@ static void run_step(const struct preview *p, operation_step *step, struct topic
         review_keep_warnings(r, plan.reason);
 }
 
-/* Runs the steps of admin/runner.h up to the review. The reviews run after all other steps, so that they share their
- * requests (admin/topics/usage.h). */
+/* Runs the steps prepare, guard, validate and review (admin/runner.h) for each topic change in `parts`. All reviews run
+ * last, so that they can share their requests (admin/topics/usage.h). */
 static void review_parts(const struct preview *p, const GPtrArray *parts)
 {
     for (guint i = 0; i < parts->len; i++) {
@@ -167,7 +169,8 @@ int64_t changes_announce_wait(const struct changes *changes)
     return MAX(left_ms, 0);
 }
 
-/* A broker reads nothing from a throttled connection, so each request waits for the throttle of the one before. */
+/* Lets the cluster validate the topic changes. Before each request it waits until the previous request's throttle has
+ * ended, because a broker reads nothing from a throttled connection. */
 static void validate_parts(const struct preview *p, struct plan *plan)
 {
     AUTO_TOPIC_BATCH b = topic_parts_batch(p->changes->parts, TOPIC_GROW);
@@ -179,7 +182,7 @@ static void validate_parts(const struct preview *p, struct plan *plan)
     }
 }
 
-/* Returns the reason with TOPIC in place of the topic's name, so that equal causes have equal texts. */
+/* Returns why the change failed, with TOPIC in place of the topic's name, so that equal causes have equal texts. */
 static char *cause_of(const struct topic_part *part)
 {
     g_autofree char *name = g_regex_escape_string(part->change.topic, -1);
@@ -226,7 +229,7 @@ static void clear_topic(void *topic)
     g_array_unref((GArray *)((struct create_topic *)topic)->config);
 }
 
-/* The topics come last, because the mutation quota can delay all requests after their validation. */
+/* The topics are validated last, because their validation can trigger the mutation quota and delay later requests. */
 void changes_preview(struct changes *changes, struct complaints *c)
 {
     __attribute__((cleanup(write_end))) struct write_context write;

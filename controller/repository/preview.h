@@ -9,17 +9,17 @@ struct changes {
     struct comparison_scope scope;
     struct cluster_identity cluster;
     GPtrArray *differences;
-    bool will_be_applied; /* A missing permission is then an error. */
+    bool will_be_applied; /* True for --apply. A missing permission is then an error instead of a warning. */
 
     struct acl_order acls;
-    GArray *topics;         /* struct create_topic, which `parts` borrow */
-    GPtrArray *parts;       /* struct topic_part; NULL if no topic changes */
-    GHashTable *by_topic;   /* the name of a topic -> its change */
-    int32_t default_factor; /* as in struct topic_batch */
-    int64_t throttled_ms;   /* as in struct write_context */
+    GArray *topics;         /* struct create_topic: the wanted state of each changed topic; `parts` borrows these */
+    GPtrArray *parts;       /* struct topic_part: each creation, config change or growth; NULL if no topic changes */
+    GHashTable *by_topic;   /* the name of a topic -> its struct difference */
+    int32_t default_factor; /* the replication factor for new topics without one; 0 if the cluster fills it in */
+    int64_t throttled_ms;   /* until when the controller mutation quota delays requests, or 0 if it never has */
 };
 
-/* This blocks. */
+/* Sets each change's `effect` and `kind`, complains of invalid changes, and sorts them by kind. It blocks. */
 void changes_preview(struct changes *changes, struct complaints *c);
 void changes_clear(struct changes *changes);
 /* Returns how long the mutation quota still delays requests, or 0. It tells the user of a long wait. */

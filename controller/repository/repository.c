@@ -55,7 +55,7 @@ static int is_listed(const struct dirent *entry)
     return !g_strv_contains((const char *[]){".", "..", KEEP_FILE, NULL}, entry->d_name);
 }
 
-/* Unlike g_dir_read_name(), scandir() reports an error in the middle of a directory. */
+/* Adds the files below `directory` to `r->files`. Unlike g_dir_read_name(), scandir() reports a failed read. */
 static void list_files(struct repository *r, const char *directory, int depth, struct complaints *c)
 {
     g_autofree char *name = repository_name(r, directory);

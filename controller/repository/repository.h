@@ -2,15 +2,15 @@
 /*
  * A repository is the directory of --save, --diff and --apply. This header lists and reads its files, following links.
  *
- * A change that spans files is stated with --apply, because the mount could only guess it from the writes of `cp -r`.
+ * --apply makes a change that spans files, which a mount could only guess from the separate writes of `cp -r`.
  * program/repository.c runs the commands with these files:
  *
  * - parse.c reads the directory's definitions (definitions.h), and current.c the cluster's. save.c implements --save.
  * - differences.c compares the two sides, and order.c orders the changes of ACLs. Both are pure.
  * - preview.c checks the changes, and apply.c makes them. Both run the mount's admin operations as steps, which share
  *   one reading of the tree (write_begin_step() in admin/write.h).
- * - expected.c compares the IDs of the changes with those of an earlier --diff. An ID leaves out the facts of the
- *   change's review (admin/confirm/review.h), because those depend on the user.
+ * - expected.c compares the IDs of the changes with those of an earlier --diff. An ID is a digest of the old and the
+ *   new definition. It leaves out what the preview has found (admin/confirm/review.h), which depends on the user.
  */
 #include "controller/repository/definitions.h"
 #include "controller/repository/ignored_paths.h"
@@ -18,7 +18,7 @@
 struct repository {
     const char *directory;
     bool has_topics, has_access;
-    GPtrArray *ignored; /* These are the patterns of ignored_paths.h. */
+    GPtrArray *ignored; /* The patterns (char *) from .kafkafsignore. */
     GPtrArray *files;   /* These are the sorted names (char *) below access/, relative to the directory. */
 };
 

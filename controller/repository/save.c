@@ -11,7 +11,8 @@
 #include "fs/tree/file_name.h"
 #include "fs/tree/path.h"
 
-/* No quota or ACL has such a name, so a file that a crash leaves behind is never applied. */
+/* A file is written under this name and then renamed. No quota or ACL has such a name, so a file that a crash leaves
+ * behind is never applied. */
 #define TEMPORARY_FILE ".git-kafkafs-save"
 
 static char *acls_text(const GArray *acls)
@@ -67,13 +68,13 @@ static gboolean is_unchanged(void *file, void *text, void *repository)
 {
     __attribute__((cleanup(complaints_clear))) struct complaints ignored = {0};
     g_autoptr(Bytes) old = text ? repository_read(repository, file, &ignored) : NULL;
-    if (old && g_str_has_suffix(file, "/" KEEP_FILE)) /* Its content means nothing. */
+    if (old && g_str_has_suffix(file, "/" KEEP_FILE)) /* The content of .gitkeep does not matter. */
         return true;
     return old && old->len == strlen(text) && strcmp(old->data, text) == 0;
 }
 
-/* Complains of anything in the path of `file` that would stop the save halfway. A parent that is in `files` is no
- * obstacle, because it is removed first. */
+/* Complains of anything in the path of `file` that would stop the save halfway. A file in the place of a parent
+ * directory is no obstacle if it is in `files`, because the save removes it first. */
 static void check_path_is_usable(const struct repository *r, GHashTable *files, const char *file, struct complaints *c)
 {
     for (const char *start = file, *end; *start; start = end + (*end == '/')) {
@@ -109,7 +110,7 @@ static int open_parent(const struct repository *r, const char *file)
     return fd >= 0 ? fd : -err;
 }
 
-/* Returns 0 or an errno. The rename replaces a link, and leaves its target alone. */
+/* Replaces the file atomically, and returns 0 or an errno. A link is replaced too, and its target is left alone. */
 static int replace_file(int parent, const char *name, const char *text)
 {
     struct stat old;
