@@ -3,14 +3,14 @@
 #include <string.h>
 #include "controller/admin/reassign/reassign.h"
 
-/* Cordoned log dirs came after Kafka 4.1, whose last metadata.version is 27. */
+/* Returns whether this is a kafka:// cluster newer than 4.1 (metadata.version 27), and so can cordon log dirs. */
 bool reassign_can_cordon(const struct admin *a)
 {
     enum { LAST_VERSION_WITHOUT_CORDONS = 27 };
     return admin_kind(a).polled && dialect_of(a->mirror).metadata_version > LAST_VERSION_WITHOUT_CORDONS;
 }
 
-/* A polled tree may lack a new cordon, or show one that has been lifted, so the broker's config is read again. */
+/* Uses the broker's report in `space`, or else rereads its config, as a cordon may have changed since the last poll. */
 bool admin_is_cordoned(const struct admin *a, Space *space, int32_t broker)
 {
     enum cordon told = space ? space_cordon(space_broker(space, broker)) : CORDON_UNTOLD;

@@ -6,12 +6,12 @@
 #include "controller/readers/settings.h"
 #include "fs/base/text.h"
 
-/* One broker's defaults for the protected keys. A value is NULL if it is unknown. */
+/* One broker's defaults for the configs that decide how messages are kept (protected_keys). NULL means unknown. */
 struct defaults {
     char *values[N_PROTECTED_KEYS];
 };
 
-/* A key whose default is worse on the new broker. The strings `now` and `then` belong to a struct defaults. */
+/* A key whose default is `now` on an old broker, but the worse `then` on the new `broker`. The strings are borrowed. */
 struct worsening {
     const char *key, *now, *then;
     int32_t broker;
@@ -76,7 +76,7 @@ static GHashTable *read_defaults(const struct admin *a, const struct batch *b, s
     return all;
 }
 
-/* `worse` maps a topic to an array of struct worsening, with one for each key and new broker. */
+/* Adds `w` to the topic's array in `worse`, unless that array already has the same key for the same broker. */
 static void add_worsening(GHashTable *worse, const char *topic, struct worsening w)
 {
     GArray *list = g_hash_table_lookup(worse, topic);

@@ -8,7 +8,8 @@
 #define LAST_IN_SYNC "%s-%d: this could delete the last in-sync replica"
 #define EMPTY_LEADER "%s-%d is offline, and an unclean election could make broker %d its leader without any messages"
 
-/* Kafka at once deletes the added replicas that the new target lacks, without looking at the ISR. */
+/* Returns whether the new target of a running move may delete an in-sync replica and leave none on a running broker.
+ * Kafka at once deletes the added replicas that the new target lacks, without looking at the ISR. */
 static bool deletes_last_in_sync_replica(const struct admin *a, const struct batch *b, const struct move *m)
 {
     const struct partition_assignment *p = partition_of(a, b, m);
@@ -125,8 +126,8 @@ static bool has_only_silent_in_sync(const struct admin *a, const struct batch *b
     return isr && !lookup_is_offline(a->mirror, m->topic, m->partition);
 }
 
-/* A dead broker remains the leader until its session expires, so such a partition may be about to go offline. This only
- * warns, because the broker may be unreachable only from this host. */
+/* Treats a partition as offline if no in-sync replica responds, because a dead broker stays the leader until its
+ * session expires. It warns instead of refusing, because the broker may be unreachable only from this host. */
 void reassign_check_silent(const struct admin *a, void *state, struct plan *plan)
 {
     struct batch *b = state;

@@ -53,7 +53,7 @@ static bool any_keeper_responds(const struct admin *a, const struct batch *b, co
     return false;
 }
 
-/* The plan is not refused, because the brokers may be unreachable only from this host. */
+/* Warns of these partitions, but does not refuse, because their brokers may be unreachable only from this host. */
 static void warn_of_silent_keepers(const struct admin *a, const GPtrArray *names, struct plan *plan)
 {
     g_autofree char *list = review_partitions(names, REVIEW_MAX_PARTITIONS);
@@ -80,7 +80,7 @@ void reassign_check_keepers(const struct admin *a, const struct batch *b, const 
         g_autoptr(BrokerIds) keepers = find_keepers(a, b, m);
         if (keepers && keepers->n > 0 && !any_keeper_responds(a, b, keepers))
             g_ptr_array_add(at_risk, partition_name(m->topic, m->partition));
-        else if (keepers && keepers->n == 0 && !m->in_progress) /* The guard covers a running move. */
+        else if (keepers && keepers->n == 0 && !m->in_progress) /* guards.c checks a running move. */
             g_ptr_array_add(waiting, partition_name(m->topic, m->partition));
     }
     if (at_risk->len > 0)

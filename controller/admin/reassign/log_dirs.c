@@ -52,7 +52,7 @@ static char *why_dir_may_change(const struct inventory *v, const struct named_di
     const struct broker_info *b = inventory_broker(v, w->broker);
     const struct partition_info *p = topic_partition_info(inventory_topic(v, w->topic), w->partition);
     const struct replica_info *r = partition_replica(p, w->broker);
-    if (!p) /* an unknown partition is refused or skipped later */
+    if (!p) /* Accept an unknown partition here. The reassignment itself refuses or skips it. */
         return NULL;
     if (!b || b->no_logs.err != 0 || b->disks.n == 0)
         return g_strdup_printf("the log dirs of broker %d are unknown%s%s", w->broker, b && b->no_logs.why ? ": " : "",

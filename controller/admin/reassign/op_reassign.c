@@ -23,7 +23,7 @@ static void note_unregistered_brokers(
             continue;
         bool is_added = !broker_ids_contain(origin, id);
         m->unregistered |= is_added;
-        if (is_new) /* In ZooKeeper mode, a move also waits for the replicas that it keeps. */
+        if (is_new) /* Only a new target gets a warning. In ZooKeeper mode, a move also waits for kept replicas. */
             plan_warn(plan, "broker %d is %s, so %s", id, lookup_absence(a->mirror, id),
                     is_added || !admin_is_kraft(a) ? "moves to it will wait"
                                                    : "the replicas that stay on it are offline");
@@ -70,7 +70,7 @@ static void warn_of_few_replicas(const struct admin *a, struct batch *b, struct 
         if (m->cancels || partition_has_target(p, m->target))
             continue;
         bool lowers = m->target->n < p->replicas->n - p->removing->n;
-        if (b->kind == BATCH_WAITING && !lowers) /* The user got this warning when writing the plan. */
+        if (b->kind == BATCH_WAITING && !lowers) /* Do not repeat the warning that the user's plan got. */
             continue;
         int64_t needed = reassign_min_in_sync(a, b, m->topic, lowers);
         if (m->target->n >= needed)
@@ -231,7 +231,7 @@ static void cancel_listing(const struct admin *a, const struct batch *b, struct 
 {
     const GArray *moves = b->moves, *listed = b->entries;
     g_autoptr(GArray) back = reassignment_list_new();
-    /* A controller may have begun a move that the tree does not show yet. */
+    /* With a controller, every listed move is reversed, as it may have begun although the tree does not show it yet. */
     bool has_controller = mirror_exists(a->mirror, "/controller"), same = moves->len > 0 && moves->len == listed->len;
     txn_expect(plan->txn, txn_delete(plan->txn, REASSIGN_PARTITIONS, -1), &b->listing.seen);
     for (guint i = 0; i < moves->len; i++) {
@@ -334,8 +334,8 @@ static void batch_clear(struct batch *b)
     unclean_default_clear(&b->facts.unclean);
 }
 
-/* A cancellation drops the waiting moves even if the running ones cannot be stopped now, because the user wants no new
- * copies to start. A cancellation that is held drops nothing. */
+/* Makes a cancellation empty the queue, even if the running moves cannot be stopped now, because the user wants no new
+ * copies to start. A cancellation that still waits for the user's confirmation drops nothing. */
 static void drop_waiting(const struct admin *a, const struct batch *b, struct plan *plan)
 {
     bool is_held = a->write->review && a->write->review->stopped;
@@ -370,7 +370,7 @@ bool reassign_start_waiting(const struct admin *a, struct waiting_batch *due, st
     AUTO_BATCH b = {.kind = BATCH_WAITING, .entries = reassignment_list_new(), .due = due, .write = due->write};
     run_batch(a, &b, ret);
     int err = ret->type == PLAN_REFUSE ? ret->err : 0;
-    /* EBUSY is permanent if it comes from the guard, but not if it comes from an unreachable controller while
-     * sending. */
+    /* A retry cannot fix these errors. That includes the guard's EBUSY, but not an EBUSY during sending, which means
+     * that the controller is unreachable. */
     return err == EINVAL || err == ENOENT || err == EACCES || err == EPERM || (err == EBUSY && !b.is_sending);
 }

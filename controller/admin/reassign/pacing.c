@@ -5,9 +5,8 @@
 #include "controller/moves/pacer.h"
 #include "fs/base/clock.h"
 
-/* ---- a user's write ---- */
-
-/* A partition that the znode still lists is not finished, because the controller may not have read that entry yet. */
+/* Returns whether the partition already has the move's target and is not moving. It must also be missing from `listed`,
+ * the entries of admin/reassign_partitions, because the controller may not have read its entry yet. */
 static bool is_finished(const struct partition_assignment *p, const struct move *m, GHashTable *listed)
 {
     g_autofree char *name = partition_name(m->topic, m->partition);
@@ -95,7 +94,7 @@ void reassign_take_over(const struct admin *a, const struct batch *b, struct pla
         return;
     bool has_adopted = mover_take_over(a, b->entries, /* is_trial= */ false, plan);
     bool throttles_moves = mover_limits(a->mover).rate.bytes > 0 && b->listing.exists;
-    /* A takeover changes the throttle's configs in the cluster, even if no replica moves. */
+    /* Record a takeover as a change of the cluster even if no replica moves, because it edits the throttle configs. */
     if (plan->record && (has_adopted || throttles_moves))
         plan->record->alters_cluster = true;
 }
@@ -141,8 +140,8 @@ void reassign_note_waiting(const struct batch *b, struct plan *plan)
     }
 }
 
-/* A cancelled waiting move binds the same facts as a running one. So the confirmation still succeeds if the move starts
- * while the cancellation is held. */
+/* Tells the review which waiting moves are dropped or replaced. A dropped move is recorded with the same replicas as a
+ * cancelled running move, so the user's confirmation still succeeds if the move starts in the meantime. */
 void reassign_review_waiting(const struct admin *a, const struct batch *b)
 {
     g_autoptr(GHashTable) named = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
@@ -166,8 +165,6 @@ void reassign_review_waiting(const struct admin *a, const struct batch *b)
                 a->write->review, "%s the waiting moves of %s", b->kind == BATCH_CANCEL ? "drops" : "replaces", list);
 }
 
-/* ---- waiting moves that can start now ---- */
-
 void reassign_add_waiting(const struct admin *a, struct batch *b)
 {
     for (guint i = 0; i < b->due->moves->len; i++) {
@@ -178,8 +175,9 @@ void reassign_add_waiting(const struct admin *a, struct batch *b)
     }
 }
 
-/* No user is present to confirm a risk that has appeared since the plan was written. Only the names of the terms are
- * compared. A term can combine the facts of several moves, so its value differs for a part of the plan. */
+/* Refuses waiting moves that could lose something, if their review depends on a fact that the review of the user's plan
+ * did not have. No user is present to confirm the new risk. Only the facts' names (the keys of `terms`) are compared,
+ * because a value can cover several moves, and then differs for a part of the plan. */
 void reassign_refuse_new_risks(const struct admin *a, const struct batch *b, struct plan *plan)
 {
     GHashTableIter it;

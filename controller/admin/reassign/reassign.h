@@ -16,25 +16,25 @@ enum batch_kind {
     BATCH_PLAN,    /* A user's plan, subject to the mount's throttle and max_moves. */
     BATCH_CANCEL,  /* Cancels every move that admin/reassign_partitions lists. */
     BATCH_WAITING, /* The moves of earlier plans that max_moves now lets start. */
-    BATCH_AT_ONCE, /* See admin_reassign_at_once(). */
+    BATCH_AT_ONCE, /* Moves that ignore max_moves: those of a hosted broker's client, or of a copied assignment. */
 };
 
 struct waiting_batch {
     const GPtrArray *moves; /* struct waiting_move */
-    const char **why_stale; /* Output for each move: NULL, or why it was left out. */
+    const char **why_stale; /* Receives, for each move, why it can no longer start, or NULL if it can. */
     struct move_write *write;
 };
 
 /* What the checks of a batch have learned, so that each fact is asked for once. */
 struct batch_facts {
     char *default_min_isr;   /* the cluster's min.insync.replicas; NULL if not read yet */
-    GHashTable *overrides;   /* query_reread_overrides() for the batch's topics; NULL if not read yet */
+    GHashTable *overrides;   /* maps each topic of the batch to its config overrides; NULL if not read yet */
     bool kafka4;             /* the controller may run Kafka 4; set only if the batch needs to know */
     bool lists_fenced;       /* the tree also lists fenced brokers; set only if the batch needs to know */
     const char *clean_topic; /* the last topic that was found to forbid unclean elections */
     struct unclean_default unclean;
     GHashTable *silent; /* the set of the brokers that have not responded to one of the checks */
-    Space *space;       /* what reassign_check_space() has learned from the brokers */
+    Space *space;       /* the replica sizes, free space and cordons that the brokers have reported */
     GPtrArray *missing; /* the names of topics that do not exist */
 };
 
@@ -46,11 +46,11 @@ struct batch {
     GPtrArray *waiting;        /* struct waiting_move: the queue before a user's write */
 
     struct tree_node listing; /* admin/reassign_partitions */
-    GHashTable *topics;       /* topic_cache_new(): the assignments before the operation */
+    GHashTable *topics;       /* a cache of the topics' assignments as they were before the operation */
     GArray *moves;            /* struct move: the entries, checked against the tree */
     struct batch_facts facts;
     guint names_left;  /* how many more partitions the preview of a large batch may name */
-    GHashTable *bound; /* the set of the topics that the review has bound */
+    GHashTable *bound; /* the set of the topics whose identity a confirmation already checks */
 
     GArray *sent;    /* struct move: shallow copies of the `moves` that are sent now */
     bool is_sending; /* all checks have passed */
@@ -81,7 +81,7 @@ operation_step reassign_review;
 /* ---- totals.c ---- */
 
 /* Appends to `text`, the preview's first clause, how much is copied, the throttle and max_moves, and what each broker
- * gains and loses. It also binds those two limits. */
+ * gains and loses. A confirmation fails if the plan copies something and one of those limits has become looser. */
 void reassign_tell_totals(const struct admin *a, const struct batch *b, GString *text);
 /* Warns of partitions whose replicas would span fewer racks. */
 void reassign_check_racks(const struct admin *a, const struct batch *b, struct plan *plan);
@@ -93,14 +93,14 @@ void reassign_select(const struct admin *a, struct batch *b);
 /* Makes the mount the owner of the plan's moves that already run, and of a throttle that an earlier attempt has left.
  * Call it before sending. */
 void reassign_take_over(const struct admin *a, const struct batch *b, struct plan *plan);
-/* Call this after sending. It adds the queued moves to the undo record, or says in a refusal that none was queued. */
+/* After sending, lists the queued moves in the write's record, or adds to a refusal that none was queued. */
 void reassign_note_waiting(const struct batch *b, struct plan *plan);
 /* Tells the review which waiting moves the batch drops or replaces. */
 void reassign_review_waiting(const struct admin *a, const struct batch *b);
-/* Tells the review what reassign_take_over() would do, and adds its warnings. A takeover counts as a change even if no
- * replica changes. */
+/* Adds to the preview that the mount would take over running moves or a leftover throttle, with the warnings for that.
+ * A takeover counts as a change even if no replica changes. */
 void reassign_review_takeover(const struct admin *a, const struct batch *b, struct plan *plan);
-/* For BATCH_WAITING: adds to `b->entries` the due moves that have not become stale while they waited. */
+/* For BATCH_WAITING: adds the moves of `b->due` to `b->entries`, except those that can no longer be started. */
 void reassign_add_waiting(const struct admin *a, struct batch *b);
 /* For BATCH_WAITING: refuses the batch if it has a risk that the review of the user's plan did not have. */
 void reassign_refuse_new_risks(const struct admin *a, const struct batch *b, struct plan *plan);
@@ -108,11 +108,11 @@ void reassign_refuse_new_risks(const struct admin *a, const struct batch *b, str
 /* ---- guards.c; the state is a struct batch ---- */
 
 operation_step reassign_guard;
-/* For -o noguard: returns why the guard would have refused the move, or NULL, and binds that risk. The caller frees the
- * text. */
+/* For -o noguard: returns how the move could lose all messages of its partition, or NULL if it cannot. A confirmation
+ * fails if that risk is new. The caller frees the text. */
 char *reassign_unguarded_risk(const struct admin *a, struct batch *b, const struct move *m);
 /* Warns if no in-sync replica of a partition responds and an unclean election could make a new, empty replica its
- * leader. It also tells the review. */
+ * leader. The review counts that as a loss. */
 operation_step reassign_check_silent;
 
 /* Returns the topic's min.insync.replicas, or 0 if it is unknown. It reads the brokers' default only if `lowers` says
@@ -127,7 +127,7 @@ struct replica_change {
     const struct broker_ids *now, *then;
     bool lowers;
 };
-/* Binds the change of a partition's replicas, and the identity of its topic. */
+/* Makes a confirmation fail if this change of replicas is different by then, or if the topic has been recreated. */
 void reassign_bind_replicas(
         const struct admin *a, const struct batch *b, const char *topic, int32_t partition, struct replica_change c);
 
@@ -135,26 +135,26 @@ void reassign_bind_replicas(
 
 /* Pings the brokers whose in-sync replicas stay when a move deletes other replicas at once. It does not wait. */
 GPtrArray *reassign_ping_keepers(const struct admin *a, const struct batch *b);
-/* Waits for the pings, warns of the partitions in which none of these replicas responds, and tells the review. */
+/* Waits for the pings. If none of a partition's pinged brokers responds, it warns, and the review counts a loss. */
 void reassign_check_keepers(const struct admin *a, const struct batch *b, const GPtrArray *pings, struct plan *plan);
 
 /* ---- cordons.c ---- */
 
 bool reassign_can_cordon(const struct admin *a);
-/* Nobody can read the cordon of a broker that is down, so only Kafka's refusal shows it. For each such broker, this
- * puts one of the `moves` that name it at the front, as a trial. Returns the number of trials. */
+/* For each target broker that is down, puts one of the `moves` that name it at the front, and returns their number.
+ * These "trials" are sent first, because only Kafka's refusal shows that such a broker's log dirs are cordoned. */
 guint reassign_put_trials_first(const struct admin *a, const struct batch *b, GArray *moves);
 
 /* ---- defaults.c ---- */
 
-/* Warns if a new broker has a worse default for a protected key, such as a shorter retention, and tells the review. */
+/* Warns, and notes a loss in the review, if a new broker's default puts messages at risk, like a short retention. */
 void reassign_check_defaults(const struct admin *a, const struct batch *b, struct plan *plan);
 
 /* ---- space.c ---- */
 
-/* Warns of each disk that the new replicas would fill beyond the limit, and of unknown sizes. Only replicas that exceed
- * the free space count as a loss in the review. BATCH_WAITING warns only of those, because the user got the other
- * warnings when writing the plan. */
+/* Warns of each disk that the new replicas would fill beyond SPACE_LIMIT, and of unknown sizes. Only replicas that
+ * exceed the free space count as a loss in the review. BATCH_WAITING warns only of such replicas, because the user got
+ * the other warnings when writing the plan. */
 void reassign_check_space(const struct admin *a, struct batch *b, struct plan *plan);
 
 /* ---- requests.c ---- */

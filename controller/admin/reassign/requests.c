@@ -1,4 +1,4 @@
-/* Starts and cancels moves on a polled cluster, with AlterPartitionReassignments. */
+/* Starts and cancels moves on kafka://, with AlterPartitionReassignments. */
 #include "controller/admin/reassign/reassign.h"
 #include "controller/admin/record.h"
 #include "controller/bootstrap/poller.h"
@@ -17,9 +17,9 @@ static bool tree_shows_moves(struct mirror *tree, const void *arg)
     return true;
 }
 
-/* KRaft keeps the move's lists of adding and removing replicas if the new target would leave them empty. It would then
- * remove a replica that the target keeps. Kafka 4 would also wait forever for an adding replica that the target
- * drops. */
+/* Returns whether a running move must be cancelled before it gets its new target. KRaft keeps the move's lists of
+ * adding and removing replicas if the new target would leave them empty. It would then remove a replica that the target
+ * keeps. Kafka 4 would also wait forever for an adding replica that the target drops. */
 bool reassign_needs_cancel(bool kafka4, const struct move *m, const struct partition_assignment *p)
 {
     g_autoptr(BrokerIds) adding = broker_ids_without(m->target, p->replicas);
@@ -30,7 +30,8 @@ bool reassign_needs_cancel(bool kafka4, const struct move *m, const struct parti
 
 enum cancel_cost { COSTS_NOTHING, COSTS_COPY, COSTS_MESSAGES };
 
-/* A cancel deletes all added replicas, also finished ones that the new target keeps. */
+/* Returns what cancelling the running move would lose: messages if no original replica is in sync and running, or else
+ * a finished copy that the new target keeps. Kafka deletes all added replicas on a cancel. */
 static enum cancel_cost cancel_cost(struct mirror *tree, const struct move *m, const struct partition_assignment *p)
 {
     g_autoptr(BrokerIds) isr = lookup_in_sync(tree, m->topic, m->partition);
@@ -84,8 +85,8 @@ static bool should_cancel_first(const struct admin *a, const struct batch *b, co
 }
 
 /* Refuses a target with an unknown broker. Kafka would refuse only this partition, and start the other moves. KRaft
- * accepts a fenced broker, but does not list it before 4.0. There the check is left to the cluster, unless a running
- * move might be cancelled first for a target that then fails. */
+ * accepts a fenced broker, but does not list it before 4.0. So the check is skipped on such a cluster, except for a
+ * running move, which might otherwise be cancelled for a target that then fails. */
 static void refuse_unknown_broker(const struct admin *a, const struct batch *b, const struct move *m,
         const struct partition_assignment *p, struct plan *plan)
 {
@@ -102,8 +103,8 @@ static void refuse_unknown_broker(const struct admin *a, const struct batch *b, 
     }
 }
 
-/* Sets `kafka4` and `lists_fenced` if the batch needs them. metadata.version alone is not enough, because it stays that
- * of the old release until an upgrade is finalized. */
+/* Sets `kafka4` and `lists_fenced` if the batch needs them. If metadata.version shows KRaft before 4.0, it also sends
+ * ApiVersions, because metadata.version stays that of the old release until an upgrade is finalized. */
 static void detect_kafka_release(const struct admin *a, struct batch *b, struct plan *plan)
 {
     bool matters = false;
@@ -196,7 +197,7 @@ static void send_in_two_parts(
 void reassign_send_requests(const struct admin *a, void *state, struct plan *plan)
 {
     struct batch *b = state;
-    reassign_put_trials_first(a, b, b->moves); /* so that the trials get max_moves' slots first */
+    reassign_put_trials_first(a, b, b->moves); /* Under max_moves, moves to brokers that are down start first. */
     reassign_select(a, b);
     g_autoptr(GArray) cancels = g_array_new(FALSE, FALSE, sizeof(struct move));
     g_autoptr(GArray) sent = g_array_new(FALSE, FALSE, sizeof(struct move));

@@ -57,8 +57,8 @@ static enum rank rank_of(const struct item *item, bool loses_messages)
     return item->ends_move ? RANK_ENDS_MOVE : RANK_OTHER;
 }
 
-/* Adds an item if the move changes its partition, ends another move, or is at risk. `listed` is the partition's target
- * in admin/reassign_partitions, or NULL. A different target ends that move, even if it has not begun yet. */
+/* Adds an item if the move changes its partition, ends another move, or could lose messages. `listed` is the target in
+ * admin/reassign_partitions, or NULL. A different target ends that listed move, even if it has not begun yet. */
 static void review_move(
         const struct admin *a, struct batch *b, const struct move *m, const struct broker_ids *listed, GArray *items)
 {

@@ -6,13 +6,13 @@
 struct transfer {
     const char *topic;
     const struct partition_assignment *partition;
-    struct broker_ids *begun; /* the replicas that fetch even without this write */
+    struct broker_ids *begun; /* the target replicas that this write does not add */
     struct broker_ids *added; /* the replicas that this write adds; NULL if it does not name the partition */
 };
 
 struct space_check {
     const struct admin *admin;
-    GHashTable *topics;    /* topic_cache_new() */
+    GHashTable *topics;    /* a cache of the topics' assignments */
     GArray *transfers;     /* struct transfer */
     GHashTable *named;     /* the set of the partitions (struct partition_assignment) that the write names */
     GHashTable *receivers; /* the set of the brokers to which the write adds a replica */
@@ -57,8 +57,8 @@ static void add_other_move(struct space_check *s, const struct reassignment_entr
         g_array_append_vals(s->transfers, &(struct transfer){e->topic, p, broker_ids_ref(e->replicas), NULL}, 1);
 }
 
-/* Asks only the brokers that receive a replica, or whose replica sizes or cordons matter. So an unrelated broker that
- * is down causes no delay. */
+/* Fills `space` from the brokers that receive a replica, or whose replica sizes or cordons matter. No other broker is
+ * asked, so an unrelated one that is down causes no delay. */
 static void ask_brokers(const struct space_check *s, Space *space)
 {
     g_autoptr(GHashTable) wanted = g_hash_table_new(NULL, NULL);
@@ -92,7 +92,8 @@ static void measure_hosted(const struct space_check *s, Space *space)
     disk_space_measure(q, &names, space);
 }
 
-/* The review binds only the broker's id. The byte counts change all the time, and would fail every confirmation. */
+/* Warns, and notes a loss in the review if the copies exceed a broker's free space. A confirmation compares only that
+ * broker's id, because the byte counts change all the time. */
 static void report_space_warning(const struct admin *a, const struct space_warning *w, struct plan *plan)
 {
     plan_warn(plan, "%s", w->text);
@@ -142,7 +143,7 @@ void reassign_check_space(const struct admin *a, struct batch *b, struct plan *p
     g_autoptr(GArray) transfers = g_array_new(FALSE, FALSE, sizeof(struct transfer));
     g_array_set_clear_func(transfers, clear_transfer);
     struct space_check s = {a, b->topics, transfers, named, receivers};
-    for (guint i = moves->len; i-- > 0;) /* the last entry of a partition counts */
+    for (guint i = moves->len; i-- > 0;) /* Go backwards, so that a partition's last entry wins. */
         add_written_move(&s, &g_array_index(moves, struct move, i));
     bool asks_for_cordons = b->kind != BATCH_CANCEL && reassign_can_cordon(a);
     if (g_hash_table_size(receivers) > 0 || asks_for_cordons)

@@ -93,8 +93,8 @@ static void append_limits(GString *out, struct move_limits limits)
         g_string_append(out, ", no max_moves");
 }
 
-/* A preview binds both limits, so the same plan under other limits is held as a separate write. A confirmation fails
- * only if a limit has become looser and the plan copies something. */
+/* Records the throttle and max_moves in the review, so that the same plan under other limits needs its own
+ * confirmation. A confirmation fails only if a limit has become looser and the plan copies something. */
 static void bind_limits(struct review *r, struct move_limits limits, bool copies)
 {
     const int64_t values[N_LIMITS] = {[LIMIT_THROTTLE] = limits.rate.bytes, [LIMIT_MAX_MOVES] = limits.max_moves};
@@ -127,8 +127,6 @@ void reassign_tell_totals(const struct admin *a, const struct batch *b, GString 
     bind_limits(a->write->review, limits, copies.replicas > 0);
 }
 
-/* ---- racks ---- */
-
 /* Returns a map from the id of each running broker that has a rack to the name of that rack. */
 static GHashTable *read_racks(struct mirror *tree)
 {
@@ -142,7 +140,7 @@ static GHashTable *read_racks(struct mirror *tree)
     return racks;
 }
 
-/* A broker whose rack is unknown counts as a rack of its own. */
+/* Returns how many racks the brokers span. A broker whose rack is unknown counts as a rack of its own. */
 static guint count_racks(GHashTable *racks, const struct broker_ids *brokers)
 {
     g_autoptr(GHashTable) seen = g_hash_table_new(g_str_hash, g_str_equal);

@@ -1,4 +1,5 @@
-/* Carries out the edits of the throttle's ledger, as znode writes or as IncrementalAlterConfigs requests. */
+/* Writes the throttle to the configs of topics and brokers ("entities"), as znodes or with IncrementalAlterConfigs. The
+ * ledger (moves/throttle_ledger.h) decides on the edits, and tracks which values this mount has set. */
 #include <string.h>
 #include "controller/config/notifications.h"
 #include "controller/kafka/znode_edits.h"
@@ -14,7 +15,7 @@ enum {
     SLICE = 100,            /* entities in one request or transaction */
     MAX_TXN_BYTES = 500000, /* half of ZooKeeper's packet limit */
     MAX_ROUNDS = 50,
-    SHOW_MS = 2000, /* How long to wait for a reading to show an accepted edit. */
+    SHOW_MS = 2000, /* How long to wait until a reread config shows an accepted edit. */
 };
 
 /* A batch of entities that are written together. An entity leaves `open` when it is finished or has failed. */
@@ -81,7 +82,7 @@ void mover_begin_query(const struct mover *m, int64_t deadline_ms, struct query 
     q->deadline_ms = deadline_ms;
 }
 
-/* The line names the old value, so that an operator can restore a replaced rate from the log after a crash. */
+/* Logs a change with its old values, so that an operator can restore a replaced rate from the log after a crash. */
 void config_writer_record(const struct mover *m, const struct throttle_change *c)
 {
     g_autoptr(GString) line = g_string_new(NULL);
@@ -122,7 +123,7 @@ static int put_znode(const struct config_writer *w, const struct throttle_change
     if (err != 0)
         return err;
     g_autofree char *topic = topic_of(c->path) ? path_join("/brokers/topics", topic_of(c->path)) : NULL;
-    /* The config may be missing because the topic is being deleted. This check then keeps it from being recreated. */
+    /* Create a missing config only if its topic still exists at the commit, because the topic may be being deleted. */
     if (topic && !node->exists)
         txn_check(txn, topic, -1);
     znode_put(txn, c->path, value, node->exists ? &node->seen : NULL);
@@ -326,7 +327,8 @@ static bool tree_shows_change(struct mirror *m, const struct throttle_change *c)
     return bytes_error(data) == 0;
 }
 
-/* Waits until the tree shows the changes. A reading from before a change would make the ledger forget it. */
+/* Rereads the configs until they show the changes, or else marks the changes as in doubt. A config from before a change
+ * would make the ledger forget that this mount has set the value. */
 static void await_shown(struct slice *s, GPtrArray *changes)
 {
     int64_t end_ms = monotonic_ms() + SHOW_MS;

@@ -7,7 +7,8 @@
 
 /* ---- events ---- */
 
-/* Marks `gen` as background work on a live cluster. A move can take hours there, so --wait does not wait for it. */
+/* Returns the value to pass to settle_hold() and settle_release() for the generation `gen` (fs/base/settle.h). On a
+ * live cluster, that marks it as background work, which --wait does not wait for, because a move can take hours. */
 static gen_t generation_to_hold(const struct mover *m, gen_t gen)
 {
     return m->state.config.kind.remote_brokers ? settle_background(gen) : gen;
@@ -29,8 +30,8 @@ void mover_unlock_and_release(struct mover *m, gen_t one, gen_t other)
         settle_release(m->config.settle, generation_to_hold(m, other));
 }
 
-/* Wakes the thread and unlocks the mutex. If the reconciler has unprocessed events, `.state/settled` waits for them as
- * part of generation `gen`, which the caller holds. */
+/* Wakes the thread and unlocks the mutex. If events are unprocessed, `.state/settled` waits for them as work of the
+ * generation `gen` (fs/base/settle.h). The caller guarantees that `gen` is not released during the call. */
 static void wake_and_unlock(struct mover *m, gen_t gen)
 {
     gen_t newer = 0;
@@ -82,7 +83,8 @@ uint64_t mover_settling(struct mover *m)
     return told;
 }
 
-/* A skipped move fails every reader that opened the file before the skip was first reported. Later readers succeed. */
+/* Returns the errno for a read of `.state/settled`, or 0. `at_open` is the number of skipped moves that had been
+ * reported when the file was opened. So a skip fails only the readers that opened the file before its first report. */
 int mover_settled(struct mover *m, uint64_t at_open)
 {
     pthread_mutex_lock(&m->lock);
@@ -187,7 +189,7 @@ void mover_end_write(struct mover *m, enum txn_fate fate)
     for (guint i = 0; fate == TXN_COMMITTED && i < m->write.changes->len; i++)
         config_writer_record(m, m->write.changes->pdata[i]);
     pthread_mutex_lock(&m->lock);
-    if (fate == TXN_COMMITTED) /* A small move can have ended before its write has. */
+    if (fate == TXN_COMMITTED) /* Count the moves for the progress bar now, as a small one may have ended already. */
         mover_add_to_batch(m, m->write.sent);
     reconciler_end_write(&m->state, &m->write, fate, monotonic_ms());
     m->is_active = m->state.pacer.is_active || !throttle_ledger_is_empty(m->state.ledger);

@@ -26,15 +26,15 @@ struct mover_config {
     const struct admin *admin; /* The mount's shared instance, and not the copy of a single write. */
     struct store *store;
     struct settle *settle;
-    void (*covered)(void *ctx, const struct commit *commit); /* Tells the kernel of a mirror_cover(). */
+    void (*covered)(void *ctx, const struct commit *commit); /* Tells the kernel that the shown queue has changed. */
     void *ctx;
 };
 
 struct mover *mover_new(const struct mover_config *config);
 /* Starts the thread. Returns 0 or -errno. */
 int mover_start(struct mover *m);
-/* Drops the waiting moves and removes the throttle that is no longer needed. Running moves keep theirs. It blocks, and
- * the store and the client must still run. */
+/* Drops the waiting moves and removes the throttle that is no longer needed. Running moves keep their throttle. It
+ * blocks, and the store and the client must still run. */
 void mover_stop(struct mover *m);
 void mover_free(struct mover *m);
 
@@ -51,7 +51,7 @@ GArray *mover_still_running(struct mover *m, char **ret_why);
 /* ---- any thread; `m` may be NULL ---- */
 
 struct move_limits mover_limits(struct mover *m);
-/* Returns whether max_moves is set, or the pacer is still working on a plan. */
+/* Returns whether max_moves is set, or a plan that had to queue moves is still being carried out. */
 bool mover_is_pacing(struct mover *m);
 /* Returns whether this mount has started this move, or taken it over. Returns true if `m` is NULL. */
 bool mover_owns(struct mover *m, const char *topic, int32_t partition, const struct broker_ids *target);
@@ -59,8 +59,8 @@ bool mover_owns(struct mover *m, const char *topic, int32_t partition, const str
  * the moves that it has dropped. */
 GArray *mover_queued_moves(struct mover *m);
 
-/* Adds the topics of the current moves to a set that owns its names, if this mount will remove their throttle by
- * itself. Returns false during a write, which sets a throttle before it records its moves. */
+/* Adds copies of the moved topics' names to the set `topics`, if this mount will remove their throttle by itself.
+ * Returns false if the set may be incomplete, because a running write sets a throttle before it records its moves. */
 bool mover_add_throttled_topics(struct mover *m, GHashTable *topics);
 
 /* ---- any thread ---- */
@@ -73,16 +73,17 @@ struct ended_moves {
  * of each running or waiting move to the bytes (int64_t *) that it copies, or to UNKNOWN. */
 struct ended_moves mover_count_ended(struct mover *m, GHashTable *unfinished);
 
-/* These implement `settling` and `settled` of struct policy. */
+/* `.state/settled` calls the first when it is opened, to retry failed steps, and passes the result to the second when
+ * it is read. The second returns 0, or an errno if a waiting move was skipped, was dropped or cannot be started. */
 uint64_t mover_settling(struct mover *m);
 int mover_settled(struct mover *m, uint64_t at_open);
 
 /* ---- the store thread ---- */
 
-/* Call it before mirror_apply(). If a plan is being carried out under max_moves, this holds and returns its generation;
- * otherwise it returns 0. So whoever waits for the plan also waits for the consequences of this commit. */
+/* Call it before mirror_apply(). If a plan is being carried out under max_moves, this calls settle_hold() on its
+ * generation and returns that, or else 0. So whoever waits for the plan also waits for the effects of this commit. */
 gen_t mover_hold_cause(struct mover *m);
-/* Call it after mirror_apply(). */
+/* Tells the mover of a commit, which may have ended a move. Call it after mirror_apply(). */
 void mover_feed(struct mover *m, const struct commit *commit);
 
 /* ---- the planner thread; these block ---- */
@@ -91,18 +92,18 @@ void mover_set_max_moves(struct mover *m, int32_t limit);
 /* Sets the rate, and applies it to the running moves. If that fails, the plan becomes a refusal, but the rate still
  * holds for later moves. */
 void mover_set_rate(const struct admin *a, struct throttle_rate rate, struct plan *plan);
-/* Adds the warnings that mover_set_rate() would give, without setting the rate. */
+/* Warns how this rate would affect the running moves of other clients, without setting it. */
 void mover_foresee_rate(const struct admin *a, struct throttle_rate rate, struct plan *plan);
 
 /* Acquires the semaphore for the plan, unless the plan has it already. It is released when the plan ends. */
 struct move_write *mover_begin_write(struct mover *m, struct plan *plan);
-/* Call it when the plan is complete. If its transaction starts moves, this adds their throttle to the transaction.
- * `a->mover` may be NULL. */
+/* If the plan's transaction starts moves, this adds their throttle to the transaction. Call it when the plan is
+ * complete. `a->mover` may be NULL. */
 void mover_join(const struct admin *a, struct plan *plan);
 
 /* ---- the caller holds the semaphore; these block ---- */
 
-/* The state may also be read after mover_stop(). */
+/* Returns the queue, the limits and the started moves. It may also be called after mover_stop(). */
 const struct reconciler *mover_state(const struct mover *m);
 /* Makes this mount the owner of the running moves of `entries` (struct reassignment_entry), and of any throttle that an
  * earlier attempt has left. With `is_trial`, it only adds the warnings. Returns whether there is such a throttle. */

@@ -11,7 +11,7 @@ static GArray *list_own_moves(struct mover *m)
     return moves;
 }
 
-/* A size that is known replaces the earlier one, because a partition grows during its move. */
+/* Stores the move's size, or updates it because a partition grows during its move. UNKNOWN never replaces a size. */
 static void remember_move(struct mover *m, const char *name, int64_t bytes)
 {
     if (bytes >= 0 || !g_hash_table_contains(m->batch, name))

@@ -1,4 +1,5 @@
-/* The thread that carries out the reconciler's steps. */
+/* The mover's thread. It asks the reconciler (moves/reconciler.h) for the next step, such as starting queued moves or
+ * editing the throttle, and carries it out. mover_core.h explains generations. */
 #include <errno.h>
 #include "controller/admin/reassign/mover/mover_core.h"
 #include "controller/admin/reassign/reassign.h"
@@ -10,7 +11,7 @@
 #include "fs/base/clock.h"
 #include "fs/store/store.h"
 
-/* The timeout of a reading, or of one batch of throttle edits with its readings. */
+/* The timeout for one read of the cluster, or for one batch of throttle edits with its reads. */
 enum { STEP_MS = 10000 };
 
 /* ---- the steps; each is called without the lock, and returns holding it ---- */
@@ -43,7 +44,7 @@ static enum start_outcome commit_plan(const struct mover *m, struct plan *plan)
     return rc == ZBADVERSION || rc == ZNODEEXISTS || rc == ZNONODE ? START_CONFLICT : START_FAILED;
 }
 
-/* The moves pass the checks of a write again, because the cluster may have changed while they waited. */
+/* Starts queued moves. They go through the checks of a user's write again, because the cluster may have changed. */
 static enum start_outcome start_moves(struct mover *m, struct waiting_batch *batch, struct plan *plan)
 {
     const struct request request = {.type = REQ_SET, .path = REASSIGN_PARTITIONS, .arrived_ms = monotonic_ms()};
@@ -77,7 +78,7 @@ static void start_step(struct mover *m, const GPtrArray *moves)
     pacer_started(&m->state, moves, &result, monotonic_ms());
 }
 
-/* A failed refresh is logged only if a cleanup is needed. Otherwise the outage does not affect the throttle. */
+/* Rereads the running moves and other clients' throttles. It logs a failure only if the throttle awaits an update. */
 static void refresh_step(struct mover *m)
 {
     g_autofree char *why = NULL;

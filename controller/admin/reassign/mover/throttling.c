@@ -1,4 +1,4 @@
-/* The throttle's part in a write: a new rate, the start of moves, and a takeover. */
+/* Updates the throttle when a user sets a new rate, starts moves, or takes over the moves of an earlier mount. */
 #include <errno.h>
 #include <string.h>
 #include "controller/admin/reassign/mover/mover_core.h"
@@ -8,15 +8,13 @@
 
 enum {
     MOVES_MS = 8000,  /* Setting the throttle must leave this much of a write's time for starting the moves. */
-    OTHERS_MS = 3000, /* The timeout of a reading that is needed only for a warning. */
+    OTHERS_MS = 3000, /* The timeout for reading other clients' moves only to warn of them. */
 };
 
 static int64_t deadline_of(const struct admin *a)
 {
     return query_route(a->write->query, TO_CONTROLLER).deadline_ms;
 }
-
-/* ---- reading ---- */
 
 static void read_other_throttles(struct mover *m, int64_t deadline_ms, struct other_moves *ret)
 {
@@ -70,8 +68,6 @@ void mover_edit_all(struct config_writer *w, const GPtrArray *paths)
     }
 }
 
-/* ---- a new rate ---- */
-
 static int refresh_and_warn(
         const struct admin *a, int64_t deadline_ms, struct throttle_rate rate, struct plan *plan, char **ret_why)
 {
@@ -84,7 +80,7 @@ static int refresh_and_warn(
     return err;
 }
 
-/* This changes nothing in the cluster, so a failure to read the running moves is only a warning. */
+/* Warns how the rate affects other clients' moves. Nothing is written, so a failure to read them is only a warning. */
 void mover_foresee_rate(const struct admin *a, struct throttle_rate rate, struct plan *plan)
 {
     const struct source_port *source = &a->readers->config.source;
@@ -127,8 +123,6 @@ void mover_set_rate(const struct admin *a, struct throttle_rate rate, struct pla
         mover_foresee_rate(a, rate, plan);
     m->report = NULL;
 }
-
-/* ---- moves that start ---- */
 
 /* Records the moves (struct reassignment_entry) as started, and returns the paths of the configs that must be edited
  * before they are requested. */
@@ -199,8 +193,6 @@ void mover_join(const struct admin *a, struct plan *plan)
     mover_begin_write(a->mover, plan);
     mover_join_with_semaphore(a, plan);
 }
-
-/* ---- a takeover ---- */
 
 bool mover_take_over(const struct admin *a, const GArray *entries, bool is_trial, struct plan *plan)
 {

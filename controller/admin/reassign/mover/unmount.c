@@ -3,7 +3,7 @@
 #include "fs/base/clock.h"
 #include "fs/base/log.h"
 
-/* The timeout of the last readings and edits. */
+/* The timeout for reading and editing the cluster at the unmount. */
 enum { LAST_MS = 5000 };
 
 static void clean_up_at_unmount(struct mover *m)
@@ -21,8 +21,8 @@ static void clean_up_at_unmount(struct mover *m)
     g_free(w.why);
 }
 
-/* Running moves keep their throttle, so this tells the user how to remove it later. Lifting it would let the moves
- * flood the brokers at a moment when nobody is watching. */
+/* Logs the waiting moves that were dropped, and how to remove the throttle that stays. Running moves keep their
+ * throttle, because they would otherwise flood the brokers at a moment when nobody is watching. */
 static void log_leftovers(struct mover *m)
 {
     g_autoptr(GArray) dropped = mover_queued_moves(m);

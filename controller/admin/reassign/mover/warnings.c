@@ -6,7 +6,7 @@
 
 #define UNKNOWN_RATE "(unknown)"
 
-/* A polled tree is slow to update the configs of topics, so they are requested from the cluster. */
+/* Reads the topics' throttled replicas. On kafka:// it asks the cluster, because the polled configs can be old. */
 GHashTable *mover_read_lists(struct query *q, const GArray *moves)
 {
     g_autoptr(GPtrArray) topics = throttle_topics_of(moves);
@@ -47,8 +47,8 @@ static GHashTable *read_rates(struct query *q, GHashTable *brokers)
     return by_rate;
 }
 
-/* The warning names each rate that is taken over. That rate may have replaced an operator's own, which is then recorded
- * only in the earlier mount's log. */
+/* Warns of each broker rate that this mount takes over and will remove. The warning names the rate, because it may have
+ * replaced an operator's own, which is then recorded only in the earlier mount's log. */
 void mover_warn_of_takeover(const struct admin *a, const struct takeover *t, struct plan *plan)
 {
     g_autoptr(GPtrArray) unread = text_sorted_keys(t->unread);
@@ -76,7 +76,7 @@ void mover_warn_of_takeover(const struct admin *a, const struct takeover *t, str
                 &THROTTLE_FILE[1]);
 }
 
-/* Formats a rate like "10K (10000 bytes a second)". An unknown or invalid value is returned as it is. */
+/* Formats a rate like "10K (10000 bytes a second)". A hidden rate gives UNKNOWN_RATE, and an invalid one its text. */
 static char *describe_rate(const char *value)
 {
     static const char *const suffixes[] = {"", "K", "M", "G"};
@@ -122,7 +122,7 @@ static void add_to_set(void *broker, void *unused, void *set)
     g_hash_table_add(set, broker);
 }
 
-/* Returns the names of the `others` that one of the brokers of `own` throttles, and adds those brokers to `shared`. */
+/* Names the moves in `others` that are throttled on a broker of the `own` moves, and adds such brokers to `shared`. */
 static GPtrArray *find_affected(struct query *q, const GArray *own, const GArray *others, GHashTable *shared)
 {
     GPtrArray *names = g_ptr_array_new_with_free_func(g_free);
