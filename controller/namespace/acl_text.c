@@ -76,7 +76,7 @@ static char *take_word(char **at)
     return word;
 }
 
-/* Quotes the word only if it looks like a keyword. Other text could be a password that was meant for another file. */
+/* Returns EINVAL. The reason quotes the word only if it looks like a keyword, as other text could be a password. */
 static int refuse_word(const char *word, const char *wanted, char **ret_why)
 {
     enum { SHOWN = 40 };
@@ -84,7 +84,7 @@ static int refuse_word(const char *word, const char *wanted, char **ret_why)
     return shown ? explain(EINVAL, ret_why, "\"%s\" is not %s; " FORM, word, wanted) : explain(EINVAL, ret_why, FORM);
 }
 
-/* kafka-acls.sh lists DescribeConfigs as DESCRIBE_CONFIGS. */
+/* Returns the operation's number, or 0. It also accepts DESCRIBE_CONFIGS, as kafka-acls.sh prints DescribeConfigs. */
 static int8_t operation_of(const struct dialect *d, const char *word)
 {
     g_auto(GStrv) parts = g_strsplit(word, "_", 3);
@@ -112,12 +112,12 @@ static const char *why_entry_is_suspect(const char *host, const char *principal)
         return "the fourth field is no TYPE:NAME; " FORM ". Quote the line, or the shell expands the *";
     if (has_invisible_character(host) || has_invisible_character(principal))
         return "the host or principal has a tab or an invisible character. If that is meant, write the entry as JSON";
-    if (hash && (hash[2] == ' ' || !memchr(principal, '=', (size_t)(hash - principal)))) /* as in OU=Team #1 */
+    if (hash && (hash[2] == ' ' || !memchr(principal, '=', (size_t)(hash - principal)))) /* allows OU=Team #1 */
         return "a comment needs a line of its own. If the # is part of the principal, write the entry as JSON";
     return NULL;
 }
 
-/* Splits the line in place. The strings of `ret` point into it. */
+/* Parses `PERMISSION OPERATION HOST PRINCIPAL`. It splits the line in place, and the strings of `ret` point into it. */
 static int parse_entry(const struct dialect *d, char *line, struct acl *ret, char **ret_why)
 {
     const char *permission = take_word(&line), *operation = take_word(&line);

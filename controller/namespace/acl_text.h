@@ -7,7 +7,7 @@
 
 enum { MAX_APPENDED_ACLS = 10000 }; /* The limit for one write, as each entry is compared with all others. */
 
-/* All are lists of struct acl. Of two lines for the same entry, the later counts. */
+/* The entries (struct acl) that a text adds and removes. If two lines name the same entry, the later one wins. */
 struct acl_edits {
     GArray *add, *remove;
     GArray *expected; /* the removed entries that no earlier line has added, which the file should already have */
@@ -16,7 +16,7 @@ void acl_edits_clear(struct acl_edits *edits);
 
 /* Returns the length of the complete lines and documents at the start of the text. */
 size_t acl_text_finished(const char *text, size_t len);
-/* Returns 0, or an errno with a reason. The caller clears `ret` in both cases. */
+/* Parses the text into `ret`. Returns 0, or an errno with a reason. The caller clears `ret` in both cases. */
 int acl_text_parse(const struct dialect *d, const char *text, size_t len, struct acl_edits *ret, char **ret_why);
 /* Returns whether the text begins like an ACL line, with a permission and an operation. */
 bool acl_text_is_line(const char *text, size_t len);

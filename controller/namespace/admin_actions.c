@@ -29,7 +29,8 @@ static int check_misplaced_keys(const struct dialect *d, const struct bytes *doc
     return 0;
 }
 
-/* A log level has no effect here. A line with one is refused, but a document may be a backup, and gets a warning. */
+/* Warns of each new or changed log level in a broker's config document, where it has no effect. A `key=value` line
+ * with a log level is refused elsewhere, but a document is accepted because it may be a backup. */
 static void warn_of_log_levels(
         const struct dialect *d, const char *path, const struct bytes *stored, const GArray *edits, struct plan *ret)
 {
@@ -66,7 +67,7 @@ void plan_config_write(const struct actions *a, const struct request *r, struct 
                                               admin_kind(&a->admin).polled, r->value, edits, &why)
                                     : config_text_whole(&a->admin.dialect, r->path, stored,
                                               admin_kind(&a->admin).polled, r->value, edits, &document, &why);
-    /* The claim discards an earlier held write of the same key, even if this write is refused as mistyped. */
+    /* Discard unconfirmed earlier writes of the same keys, even if this write is refused as mistyped. */
     for (guint i = 0; a->admin.write->review && r->type == REQ_APPEND && i < edits->len; i++)
         review_claim(a->admin.write->review, r->path, g_array_index(edits, struct config_edit, i).key);
     bool maybe_cut = !g_str_has_suffix(r->value->data, "\n");
@@ -83,7 +84,8 @@ void plan_config_write(const struct actions *a, const struct request *r, struct 
     g_free(why);
     if (document)
         warn_of_log_levels(&a->admin.dialect, r->path, stored, edits, ret);
-    /* A rename can report an error, so it is refused if it drops a protected key. The close after `>` cannot. */
+    /* A document or a rename is refused if it drops a protected key, such as the retention. For lines that a shell
+     * writes with `>`, SCOPE_LINES keeps such a key instead, because the shell would not see an error at the close. */
     enum config_scope whole = document || r->replace ? SCOPE_DOCUMENT : SCOPE_LINES;
     const struct alter_config op = {.path = r->path,
             .scope = r->type == REQ_APPEND ? SCOPE_KEYS : whole,
@@ -108,7 +110,7 @@ void plan_acl_append(
         ret->type = PLAN_NOTHING;
         return;
     }
-    if (a->write->review) /* The claim discards an earlier held write, even if this write is refused. */
+    if (a->write->review) /* Discard unconfirmed earlier writes of this file, even if this one is refused. */
         review_claim(a->write->review, r->path, NULL);
     if (err != 0)
         plan_refuse_with(ret, err, why);
@@ -145,7 +147,7 @@ static void store_reassignment(
     if (ret->type != PLAN_TXN)
         return;
     staged_follow_moves(a->mirror, entries, ret);
-    if (a->mover && r->context != CONTEXT_COPY) { /* A backup is restored as it is, with its throttles. */
+    if (a->mover && r->context != CONTEXT_COPY) { /* A copied backup takes over no throttle. */
         mover_begin_write(a->mover, ret);
         mover_take_over(a, entries, /* is_trial= */ false, ret);
     }
@@ -166,7 +168,7 @@ bool plan_reassignment(
                 why, bootstrap);
     }
     g_autoptr(GArray) entries = reassignment_entries(stored);
-    /* On kafka://, admin_reassign() always refuses missing partitions, after it has read the topics again. */
+    /* With --wait=strict, refuse missing partitions. On kafka://, admin_reassign() always does so, after a reread. */
     if (!admin_kind(a).polled && strict_refuse_partitions(a, entries, EINVAL, ret))
         return true;
     bool is_operation = a->checks_writes || mover_is_pacing(a->mover);
@@ -197,7 +199,8 @@ bool plan_election(const struct actions *a, const struct request *r, cJSON *doc,
     return true;
 }
 
-/* Refuses a name that is not percent-encoded. Its notification would make brokers forget that user's credentials. */
+/* Refuses a config change notification whose entity name is not percent-encoded. Brokers would forget the credentials
+ * of a user who is named in that way. Returns false to store the notification as it is. */
 bool plan_notification(
         const struct actions *a, const struct request *r, cJSON *doc, struct bytes *stored, struct plan *ret)
 {
@@ -244,7 +247,7 @@ bool plan_config_removal(const struct actions *a, const struct request *r, struc
 {
     if (a->admin.checks_writes)
         return plan_entity_removal(&a->admin, r, ret);
-    /* Without checks, this is a plain removal. `u` is prepared only to warn of the throttles that are removed. */
+    /* Without checks, just remove the znode. `u` is prepared only to warn of the throttles that go with it. */
     const struct alter_config op = {.path = r->path, .scope = SCOPE_NODE};
     __attribute__((cleanup(entity_update_clear))) struct entity_update u = {.op = &op};
     __attribute__((cleanup(plan_clear))) struct plan trial = {0};
@@ -255,7 +258,7 @@ bool plan_config_removal(const struct actions *a, const struct request *r, struc
     return true;
 }
 
-/* Removes the config only if its name lacks Kafka's percent-encoding. Other users are left to the row's rules. */
+/* Removes a user's config only if its name lacks Kafka's percent-encoding. Otherwise the rules in paths.c decide. */
 bool plan_user_removal(const struct actions *a, const struct request *r, struct plan *ret)
 {
     g_autofree char *encoded = config_encoded_path(&a->admin.dialect, r->path);

@@ -3,13 +3,13 @@
 #include <cjson/cJSON.h>
 #include "controller/namespace/actions.h"
 
-/* Plans a whole value, or lines appended with `>>`, for a FORMAT_CONFIG node. */
+/* Plans a write to a config file, which is either its whole value or lines that are appended with `>>`. */
 void plan_config_write(const struct actions *a, const struct request *r, struct plan *ret);
 /* Plans the lines and documents that are appended to an ACL file. */
 void plan_acl_append(
         const struct admin *a, const struct request *r, const struct acl_resource *resource, struct plan *ret);
-/* Removes all ACLs or all keys of a node with PATH_ENTITY. Returns false if Kafka cannot parse the node's name, because
- * such a node configures nothing. */
+/* Plans the removal of all entries of an ACL file, or of all keys of a config. Returns false if Kafka cannot parse the
+ * node's name, because such a node configures nothing. */
 bool plan_entity_removal(const struct admin *a, const struct request *r, struct plan *ret);
 
 /* ---- operations of paths.c ---- */

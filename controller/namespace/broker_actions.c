@@ -22,7 +22,7 @@ static void kill_broker(void *ctx, const char *path, gen_t gen, void (*answer)(v
     brokers->kill(brokers->ctx, broker_of(path), gen, answer, arg);
 }
 
-/* Returns whether a broker is behind the registration. One without a session was written by hand, with -o raw. */
+/* Returns whether the registration is an ephemeral znode, as a broker's is. Any other was written with -o raw. */
 static bool has_session(const struct actions *a, const char *path)
 {
     struct zstat stat;

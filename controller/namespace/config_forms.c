@@ -18,7 +18,7 @@ static bool begins_setting(const struct config_entity *e, const char *text, bool
         return false;
     g_autofree char *key = g_strndup(text, len);
     const struct config_def *of_broker = config_def_broker(&e->dialect, key);
-    bool secret = of_broker && config_def_is_secret(of_broker); /* a broker would quote it in its refusal */
+    bool secret = of_broker && config_def_is_secret(of_broker); /* a broker's error would quote the secret */
     if (secret || next == ':')
         return secret;
     return config_entity_def(e, key) || strcmp(key, "sensitive") == 0 /* from the output of --describe */ ||
@@ -30,7 +30,7 @@ static bool begins_setting(const struct config_entity *e, const char *text, bool
 static const char *find_second_setting(const struct config_entity *e, const char *key, const char *value)
 {
     const struct config_def *def = config_entity_def(e, key);
-    bool jaas = g_str_has_suffix(key, "sasl.jaas.config"); /* has options that look like settings */
+    bool jaas = g_str_has_suffix(key, "sasl.jaas.config"); /* Its options look like settings. */
     const char *separators = jaas ? "," : ",;" BLANKS;
     bool quoted = false;
     for (const char *at = value; *at; at++) {
@@ -45,7 +45,7 @@ static const char *find_second_setting(const struct config_entity *e, const char
     return NULL;
 }
 
-/* A backslash directly after a word does not count, because it may belong to a password. */
+/* Detects a backslash that is meant to continue the line. It ignores one right after a word, as in a password. */
 static bool ends_with_continuation(const char *value, size_t len)
 {
     return len > 0 && value[len - 1] == '\\' && (len == 1 || strchr("," BLANKS, value[len - 2]));

@@ -31,7 +31,9 @@ static bool rule_allows(const struct admin *a, enum znode_rule rule, const struc
            (rule == ZNODE_REPAIR && is_missing_or_invalid(&a->dialect, a->mirror, op->path));
 }
 
-/* The root's pzxid changes whenever a controller comes or goes, so it shows if one ran after the marker was created. */
+/* Returns whether a controller may have seen `marker`, a topic's znode in admin/delete_topics. The root's pzxid changes
+ * whenever /controller comes or goes, so it shows whether a controller ran after the marker was created. A version
+ * above 0 means that a hosted controller has begun the deletion. */
 static bool controller_may_have_seen(struct mirror *m, const char *marker)
 {
     struct zstat root, stat;
@@ -62,7 +64,7 @@ static char *fill_in_name(const char *text, const char *path)
 
 static bool refuse_op(const struct admin *a, const struct op *op, struct plan *plan)
 {
-    /* `rm -r` removes a directory's data first */
+    /* Clearing the data counts as a removal, because `rm -r` removes a directory's `.data` first. */
     bool removes = op->type == OP_DELETE || (op->type == OP_SET && !op->data);
     g_autofree char *encoded = config_encoded_path(&a->dialect, op->path);
     g_autofree char *file = encoded && !removes ? mirror_offer_path(a->mirror, encoded + 1) : NULL;
@@ -72,7 +74,8 @@ static bool refuse_op(const struct admin *a, const struct op *op, struct plan *p
         return !removes;
     if (removes && refuse_marker_removal(a, op->path, plan))
         return true;
-    if (!removes && a->guard && staged_is_path(op->path)) { /* A copy of a staged topic brings these. */
+    /* Only hosted brokers report made-up offsets and sizes (kafka/staged.h). A copied topic can bring their znodes. */
+    if (!removes && a->guard && staged_is_path(op->path)) {
         if (admin_kind(a).remote_brokers)
             plan_refuse(plan, EPERM, "staged values have no effect on a live cluster: leave them out of the copy");
         return plan->type == PLAN_REFUSE;

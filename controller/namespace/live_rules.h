@@ -1,7 +1,7 @@
 #pragma once
 /*
- * Which plain znode edits a live cluster accepts. Admin operations have their own rules; every other write inside
- * Kafka's part of the tree is refused unless its row in paths.c allows it. Pure.
+ * Decides which plain znode edits, meaning those that no admin operation has made, a live cluster accepts. Inside
+ * Kafka's part of the tree, such an edit is refused unless the row of its path in paths.c allows it. Pure.
  */
 #include "controller/admin/admin.h"
 

@@ -6,7 +6,7 @@
 #include "controller/kafka/znodes.h"
 #include "fs/tree/path.h"
 
-/* On kafka://, the topic may be newer than the last poll. Returns false if the brokers cannot tell. */
+/* On kafka://, rereads a missing topic, which may be newer than the last poll. Returns false if that read fails. */
 static bool refresh_topic(const struct admin *a, const char *topic)
 {
     if (!admin_kind(a).polled || lookup_topic_exists(a->mirror, topic))
@@ -18,14 +18,14 @@ static bool refresh_topic(const struct admin *a, const char *topic)
     return is_current;
 }
 
-/* Returns the topic that the notification names, to be freed, if the tree is current for it. Otherwise NULL. */
+/* Returns the notification's topic, to be freed. Returns NULL if it names none, or the topic's existence is unknown. */
 static char *read_notified_topic(const struct admin *a, const struct bytes *value)
 {
     g_autofree char *entity = NULL;
     if (!config_change_decode(value, &entity, NULL) || !g_str_has_prefix(entity, "topics/"))
         return NULL;
     const char *topic = entity + strlen("topics/");
-    if (*topic == '\0' || strchr(topic, '/')) /* The brokers report a malformed path. */
+    if (*topic == '\0' || strchr(topic, '/')) /* Skip a malformed path, which the brokers report. */
         return NULL;
     return refresh_topic(a, topic) ? g_strdup(topic) : NULL;
 }
@@ -45,7 +45,7 @@ bool strict_refuse_notification(const struct admin *a, const struct bytes *value
 
 void notified_topic_check(const struct admin *a, const struct request *r, bool adds_notification, struct plan *plan)
 {
-    /* A copy of a tree may bring its topics later. A removal cleans up, so it needs no warning either. */
+    /* Do not warn of a removal, which cleans up, or during a copy of a tree, which may create the topic later. */
     if (plan->type != PLAN_TXN || r->context != CONTEXT_TREE || !r->value)
         return;
     const char *path = r->new_path ? r->new_path : r->path;

@@ -15,7 +15,7 @@ static bool matches(GRegex **compiled, const char *pattern, const char *text, si
     return g_regex_match_full(*compiled, text, (gssize)len, 0, 0, NULL, NULL);
 }
 
-/* A listener's `scram-sha-256.sasl.jaas.config` does not match, although it has a password too. */
+/* Looks for text like `SCRAM-SHA-512=[` or `[password=`. It ignores a listener's `scram-sha-256.sasl.jaas.config`. */
 bool password_is_in(const char *text, size_t len)
 {
     static GRegex *compiled;

@@ -96,7 +96,7 @@ const struct path_row path_rows[] = {
     {"/brokers/ids/**", 0, AREA_NONE, BROKER_ONLY},
     {"/brokers/seqid", ROOT, AREA_NONE, PERMANENT},
     {"/brokers/topics", ROOT_DIRECTORY, AREA_TOPIC, PERMANENT},
-    /* A copied assignment can start moves, and so waits for the mover. */
+    /* Planning a write to an existing topic can block, because a copied assignment can start moves. */
     {"/brokers/topics/*", PATH_DIRECTORY | PATH_DATA_KEPT | PATH_BLOCKS_IF_EXISTS, AREA_TOPIC,
         RULES(GUARDED, GUARDED, RAW, SETTINGS ". " DELETE_TOPIC_ADVICE "{}"), .has_local_directory = true,
         JSON(check_topic), .name = NAME_TOPIC, .example = "{\"version\":1,\"partitions\":{\"0\":[1,2]}}",
@@ -170,7 +170,7 @@ const struct path_row path_rows[] = {
     {"/isr_change_notification/*", 0, AREA_NONE, NOTIFICATION("isr_change_"), JSON(check_partition_list),
         .sequential = "isr_change_"},
 
-    /* An ACL's znode can have null data: a resource named a/b needs a parent znode a. */
+    /* ACL znodes have PATH_MADE_NULL, because a resource named a/b needs a parent znode a without data. */
     {"/kafka-acl", PATH_DIRECTORY, AREA_OTHER, ACL(MKDIR)},
     {"/kafka-acl/*", PATH_DIRECTORY, AREA_OTHER, ACL(MKDIR), .has_local_directory = true, .only_if = is_resource_type},
     {"/kafka-acl/*", PATH_DIRECTORY, AREA_OTHER, ACL(GUARDED)},
@@ -236,8 +236,8 @@ static const struct path_row unknown_row = {NULL, 0, AREA_NONE, NO_EFFECT};
 static const struct path_row not_kafkas_row = {NULL, PATH_NOT_KAFKAS | PATH_STABLE, AREA_NONE, UNREAD};
 // clang-format on
 
-/* Each lookup and each loaded znode asks for its row, so only the rows with the path's first letter are tried. The
- * first component of a pattern is never a wildcard. */
+/* The range of rows for each first letter of a path, and the names of the top-level znodes. The ranges speed up
+ * path_row_of(), which runs for each lookup and each loaded znode. No pattern begins with a wildcard. */
 struct row_index {
     const struct path_row *begin[UCHAR_MAX + 1], *end[UCHAR_MAX + 1];
     const char *roots[G_N_ELEMENTS(path_rows) + 1];

@@ -7,7 +7,7 @@
 #include "controller/namespace/actions.h"
 #include "controller/namespace/values.h"
 
-/* These continue enum path_flag, and fs/ ignores them. */
+/* Further flags of a path. They continue enum path_flag (fs/tree/policy.h), and fs/ ignores them. */
 enum {
     PATH_MADE_NULL = PATH_POLICY_FLAG,           /* Kafka creates it with null data, so mkdir may too. */
     PATH_EPHEMERAL = PATH_POLICY_FLAG << 1,      /* It belongs to a broker's session. */
@@ -17,12 +17,12 @@ enum {
 
 enum name_rule { NAME_ANY, NAME_TOPIC, NAME_PARTITION, NAME_BROKER, NAME_BROKER_OR_DEFAULT };
 
-/* When a plain edit, which is no admin operation, may change a znode of zk:// or of a hosted cluster with -o guard
- * (live_rules.c). This enum and the next begin at 1, so that a test can find a row that lacks them. */
+/* When a plain edit, meaning one that no admin operation has made, may change a znode. This applies to zk://, and to a
+ * hosted cluster with -o guard (live_rules.c). This enum and the next begin at 1, so that a test finds unset fields. */
 enum znode_rule {
     ZNODE_UNREAD = 1, /* always, because neither the brokers nor the controller read the node */
     ZNODE_YES,
-    ZNODE_PREFIX,  /* if it is created by its sequential prefix; otherwise as ZNODE_GUARDED */
+    ZNODE_PREFIX,  /* if it is created as a sequential znode; otherwise as ZNODE_GUARDED */
     ZNODE_MKDIR,   /* as a directory without data; otherwise as ZNODE_GUARDED */
     ZNODE_REPAIR,  /* if the node is missing, or its name or value is invalid; otherwise as ZNODE_GUARDED */
     ZNODE_GUARDED, /* with -o noguard */
@@ -45,46 +45,47 @@ enum admin_area {
     AREA_INSIDE_TOPIC,
 };
 
-/* What a request means. Each function may be NULL. If it is, or returns false, the request is a plain change of the
- * znode. actions.c calls them in this order. */
+/* The functions that plan a file operation on the path. If one is NULL or returns false, the operation is a plain
+ * change of the znode. actions.c calls them in this order. */
 struct path_operations {
-    /* Only this function is called with -o raw too. A rename calls the target's first, and then the source's. */
+    /* Plans any file operation, even with -o raw. For a rename, the new path's function runs before the old path's. */
     bool (*always)(const struct actions *a, const struct request *r, struct plan *ret);
-    /* Returns true if it has refused the request. It is also asked before a value is written, without the value. */
+    /* Returns true if it has refused the request. It is also called ahead of a write, when there is no value yet. */
     bool (*guard)(const struct request *r, struct plan *ret);
-    /* With PATH_MARKER, it also plans the creation of a file. */
+    /* Plans mkdir. With PATH_MARKER, it also plans the creation of a file. */
     void (*mkdir)(const struct actions *a, const struct request *r, struct plan *ret);
-    /* Gets a JSON value that the row's check has accepted, as `doc` (which it may change) and as `stored`. */
+    /* Plans a write of JSON that passed the row's check. It gets the value as `stored`, and as a mutable `doc`. */
     bool (*write)(const struct actions *a, const struct request *r, cJSON *doc, struct bytes *stored, struct plan *ret);
-    /* For rm, rmdir, and rm of `.data`. */
+    /* Plans rm, rmdir, and rm of `.data`. */
     bool (*remove)(const struct actions *a, const struct request *r, struct plan *ret);
 };
 
-/* What a request in `.state` means. Others are refused. This is a separate struct, as a znode can be named `.state`. */
+/* The functions that plan a file operation in `.state`. An operation without one is refused. They are apart from struct
+ * path_operations, because a znode can be named `.state` too. */
 struct state_operations {
     void (*mkdir)(const struct actions *a, const struct request *r, struct plan *ret);
     bool (*rmdir)(const struct actions *a, const struct request *r, struct plan *ret);
-    /* `text` has the finished lines of one write(2), or a JSON object. It has no NUL, byte order mark or CR. */
+    /* Plans the complete lines of one write(2), or a JSON object. `text` has no NUL, byte order mark or CR. */
     void (*lines)(const struct admin *a, const char *text, struct plan *ret);
-    char *(*why_malformed)(const char *text, size_t len); /* as in struct path_traits */
+    char *(*why_malformed)(const char *text, size_t len); /* returns a document's syntax error, or NULL */
 };
 
 struct path_row {
-    const char *pattern; /* for path_matches() */
+    const char *pattern; /* the paths of this row; `*` matches one name, and a final `**` one or more */
     unsigned flags;
     enum admin_area area;
     struct znode_rules znodes;
-    bool has_local_directory;          /* kafka:// may make and remove it while it is empty, in the mount only. */
-    bool (*only_if)(const char *path); /* The row matches only paths that this accepts. May be NULL. */
-    bool (*is_offered)(const struct admin *a); /* If it returns false, PATH_PLANNED is off. May be NULL. */
+    bool has_local_directory;                  /* On kafka://, it may be an empty directory that only the mount has. */
+    bool (*only_if)(const char *path);         /* The row matches only paths that this accepts. May be NULL. */
+    bool (*is_offered)(const struct admin *a); /* Whether this mount lets users write it. NULL means yes. */
 
     enum node_format format;
-    value_check check;                                      /* of FORMAT_JSON */
-    dialect_check check_in;                                 /* in place of `check` */
-    size_t (*finished_batch)(const char *text, size_t len); /* as in struct path_traits */
+    value_check check;                                      /* validates a value of FORMAT_JSON */
+    dialect_check check_in;                                 /* replaces `check` if Kafka's version matters */
+    size_t (*finished_batch)(const char *text, size_t len); /* returns the length of the complete lines or documents */
     enum name_rule name;
-    const char *sequential; /* in place of `name`: the prefix before its sequence number */
-    const char *example;    /* a value that people write */
+    const char *sequential; /* if set, a name must be this prefix, alone or with a sequence number */
+    const char *example;    /* a valid value, which the refusal of an empty one suggests */
 
     struct path_operations operations;
     struct state_operations state;

@@ -14,7 +14,7 @@
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
 
-#define MAX_SHOWN 4096 /* bytes of a plain value */
+#define MAX_SHOWN 4096 /* the most bytes of a value that the undo script includes */
 
 /* A node before or after an edit. */
 struct side {
@@ -169,7 +169,7 @@ static void expect_current_versions(const struct admin *a, void *raw, struct pla
     }
 }
 
-/* Forgets what these files showed, or the removal of a user's keys would count as another client's change. */
+/* Forgets what was last read from the edited files, so that this edit is not later reported as another client's. */
 static void forget_old_values(const struct admin *a, void *raw, struct plan *plan)
 {
     for (size_t i = 0; i < plan->txn->n_ops; i++)
@@ -181,8 +181,8 @@ static void check_for_requests(const struct admin *a, void *raw, struct plan *pl
     polled_rules_apply(a, plan);
 }
 
-/* On kafka://, a plain edit changes at most the mount's own tree, so there is no undo to record. */
-static void keep_in_mount(const struct admin *a, void *raw, struct plan *plan)
+/* Drops the undo record, because on kafka:// a plain edit changes at most the mount's own tree. */
+static void drop_undo_record(const struct admin *a, void *raw, struct plan *plan)
 {
     record_forget_undo(plan->record);
 }
@@ -192,7 +192,7 @@ void plain_edit_review(const struct admin *a, bool raw, struct plan *plan)
     static const struct operation type = {.prepare = expect_current_versions,
             .review = review,
             .znodes = {.validate = check_for_znodes, .execute = forget_old_values},
-            .requests = {.validate = check_for_requests, .execute = keep_in_mount},
+            .requests = {.validate = check_for_requests, .execute = drop_undo_record},
             .undo = undo};
     if (a->checks_writes && plan->type == PLAN_TXN && !plan->reviewed)
         admin_run(a, &type, &raw, plan);

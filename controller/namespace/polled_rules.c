@@ -22,7 +22,7 @@ static void refuse_with_advice(const struct admin *a, const char *path, struct p
     enum admin_area area = path_row_of(path)->area;
     if (write_removes_topic(a, path))
         plan_refuse(plan, EPERM, "removing its files does not delete a topic. " DELETE_TOPIC_ADVICE "%s", word);
-    else if (area == AREA_INSIDE_TOPIC) /* The user does not mean to delete the whole topic. */
+    else if (area == AREA_INSIDE_TOPIC) /* Give no advice on deleting the whole topic here. */
         plan_refuse(plan, EPERM, "kafka:// cannot change this node. To move replicas, write admin/reassign_partitions");
     else if (area == AREA_TOPIC)
         plan_refuse(plan, EPERM,

@@ -1,8 +1,10 @@
 #pragma once
-/* What file operations mean on a polled cluster, which has no znodes: only admin operations reach it. */
+/* What file operations mean on a polled cluster (kafka://). It has no znodes, so only admin operations change it. */
 #include "controller/namespace/actions.h"
 
-/* Call this before any other rule. Returns true if it has made the plan, which it does only on a polled cluster. */
+/* Handles the renames, touches and removals that differ on kafka://, and rereads a topic before a write to it. Call it
+ * before any other rule. Returns true if it has made the plan, which it does only on a polled cluster. */
 bool polled_rules_begin(const struct actions *actions, const struct request *r, struct plan *ret);
-/* Refuses a plain transaction, unless it makes or removes an empty directory that later writes need. */
+/* Refuses a znode transaction, unless it makes or removes an empty directory that later writes need. It accepts and
+ * drops a config change notification. */
 void polled_rules_apply(const struct admin *a, struct plan *plan);

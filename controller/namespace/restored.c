@@ -108,7 +108,7 @@ void restored_finish_plan(const struct admin *a, const struct request *r, struct
     restore_invalid_value(a, r, ret);
     if (ret->type != PLAN_TXN || admin_kind(a).polled)
         return;
-    ret->txn->makes_room = true; /* The removal has succeeded on a full disk, so its undoing must too. */
+    ret->txn->makes_room = true; /* Allow this write on a full disk, as the removal was allowed. */
     if (r->topic != 0)
         expect_topic(a, r, ret);
 }

@@ -31,8 +31,8 @@ void plan_staged_offsets(const struct admin *a, const char *text, struct plan *r
     admin_stage_offsets(a, topic, text, ret);
 }
 
-/* admin_is_kraft() reads the mirror, whose lock the caller of policy.describe may hold for a znode. Checking `polled`
- * first avoids that, because a polled tree has no znode below `/.state`. */
+/* Returns whether this is a KRaft cluster on kafka://. `polled` must be tested first: admin_is_kraft() locks the
+ * mirror, which the caller may have locked already for a znode below `/.state`. A polled tree has no such znode. */
 bool can_unregister(const struct admin *a)
 {
     return admin_kind(a).polled && admin_is_kraft(a);

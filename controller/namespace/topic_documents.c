@@ -18,7 +18,7 @@ static bool check_document(const cJSON *doc, char **ret_why)
     int64_t number;
     if (!cJSON_IsObject(cJSON_GetObjectItemCaseSensitive(doc, "topics")))
         return json_fail(ret_why, "topics: expected an object, such as {\"orders\":{\"partitions\":3}}");
-    for (const cJSON *item = doc->child; item; item = item->next) /* An unknown member could be meant as a default. */
+    for (const cJSON *item = doc->child; item; item = item->next) /* Refuse unknown members: they are not defaults. */
         if (item != version && strcmp(item->string, "topics") != 0)
             return json_fail(ret_why, "%s: expected version or topics", text_clip(item->string));
     return !version || json_integer(version, 1, 1, &number) || json_fail(ret_why, "version must be 1");
@@ -44,7 +44,7 @@ static void quote_value(cJSON *value)
     value->valuestring = memcpy(cJSON_malloc(strlen(text) + 1), text, strlen(text) + 1);
 }
 
-/* In the result, counts are numbers and the values of configs are strings, however they were written. */
+/* Parses a document. It turns quoted counts into numbers, and the values of configs into strings. */
 static cJSON *parse_json(const char *text, char **ret_why)
 {
     cJSON *doc = json_parse_with_last_comma(text, strlen(text), ret_why);
@@ -58,8 +58,6 @@ static cJSON *parse_json(const char *text, char **ret_why)
     }
     return doc;
 }
-
-/* ---- admin/create_topics ---- */
 
 void plan_create_topics(const struct admin *a, const char *text, struct plan *ret)
 {
@@ -87,8 +85,6 @@ void plan_create_topics(const struct admin *a, const char *text, struct plan *re
     else
         ret->type = PLAN_NOTHING;
 }
-
-/* ---- admin/topics ---- */
 
 char *topics_why_malformed(const char *written, size_t len)
 {
@@ -216,8 +212,8 @@ static void plan_document(const struct admin *a, const char *text, struct plan *
     admin_apply_topics(a, (const struct create_topic *)(void *)wanted->data, wanted->len, ret);
 }
 
-/* A document is applied as soon as its braces balance. After an extra `}`, the rest comes as a second text, whose
- * refusal must say that the first part was applied. */
+/* Plans a write to admin/topics. A document is applied as soon as its braces balance, so after an extra `}` the rest
+ * comes as a second write. If that is refused, the reason says that the first part was applied. */
 void plan_topics(const struct admin *a, const char *text, struct plan *ret)
 {
     plan_document(a, text, ret);

@@ -4,7 +4,7 @@
 
 void plan_create_topics(const struct admin *a, const char *text, struct plan *ret);
 void plan_topics(const struct admin *a, const char *text, struct plan *ret);
-/* Implements path_traits.why_malformed. The reason names the topic in or after which the syntax error is. */
+/* Returns the text's JSON syntax error, to be freed, or NULL. It names the topic in or after which the error is. */
 char *topics_why_malformed(const char *written, size_t len);
 
 /* The depth of a topic's name in struct json_key. */

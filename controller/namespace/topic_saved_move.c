@@ -22,8 +22,8 @@ static GArray *find_targets(
     return targets;
 }
 
-/* Returns the command that drops the extra replicas. A topic that `stays_moving` has no plan in `.state/plans`. A
- * hosted controller ignores a plan that repeats a move's target, but the next controller resumes the move. */
+/* Returns the command that drops the extra replicas. If the new topic `stays_moving`, `.state/plans` has no plan for
+ * it. A hosted controller also ignores a plan that repeats a move's target, so a new controller must resume it. */
 static char *fix_command(const struct admin *a, const GArray *targets, bool stays_moving)
 {
     if (stays_moving && !admin_kind(a).remote_brokers)
@@ -47,7 +47,7 @@ bool saved_move_warn(const struct admin *a, const char *topic, const struct byte
     g_autoptr(GArray) targets = find_targets(topic, saved, present);
     if (targets->len == 0)
         return false;
-    bool stays_moving = !present && !admin_kind(a).polled; /* A znode's first value is stored as it was written. */
+    bool stays_moving = !present && !admin_kind(a).polled; /* A new znode keeps the saved move as it is. */
     g_autofree char *names = reassignment_names(targets), *command = fix_command(a, targets, stays_moving);
     plan_warn(plan,
             "this assignment was saved during a move, so it has both the old and the new replicas of %s. To drop the "

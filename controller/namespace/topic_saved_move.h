@@ -6,5 +6,5 @@
 /* Warns if `assignment` has a move that the topic itself does not have, and returns whether it has warned. Call it
  * before the operation, so that a preview has the warning too. */
 bool saved_move_warn(const struct admin *a, const char *topic, const struct bytes *assignment, struct plan *plan);
-/* Kafka refuses a new topic whose partitions differ in their number of replicas. This adds the cause to its reason. */
+/* If Kafka has refused a new topic as invalid, adds that the saved move gives its partitions unequal replica counts. */
 void saved_move_explain_refusal(const struct admin *a, const char *topic, struct plan *plan);

@@ -1,5 +1,5 @@
 #pragma once
-/* What editors and Kafka's tools add to the text that is written to a node with a format. Pure. */
+/* Handles what editors and Kafka's tools add to text that is written to a config, ACL or JSON file. Pure. */
 #include "fs/tree/bytes.h"
 
 /* Returns a copy of the text without byte order marks, and with LF line ends. */
