@@ -45,17 +45,20 @@ static void note_event(void *events, const char *text)
 static void invalidate_kernel_caches(void *ctx, const struct commit *commit)
 {
     struct app *a = ctx;
-    if (a->mountpoint) /* Only a kernel has caches. */
+    if (a->mountpoint) /* Without a kernel mount, there are no caches to invalidate. */
         mount_feed(a->mount, commit);
 }
 
+/* Passes a commit to the mirror, the source, the cluster and the kernel. If the commit continues earlier work, it gets
+ * that work's generation (fs/base/settle.h) meanwhile, so that a wait for that work also covers the commit's
+ * effects. */
 static void publish_commit(void *ctx, struct commit *commit)
 {
     struct app *a = ctx;
     gen_t own = commit->gen, earlier = cluster_hold_cause(a->cluster, commit);
     if (earlier != 0)
         commit->gen = MIN(own, earlier);
-    if (!a->source.kind.hosted_brokers) /* A controller that runs elsewhere logs no events here. */
+    if (!a->source.kind.hosted_brokers) /* Log the commit's events, because no hosted controller will log them. */
         change_words(a->mirror, commit, note_event, a->events);
     mirror_apply(a->mirror, commit);
     gen_t cause = source_feed(&a->source, commit);
@@ -63,7 +66,7 @@ static void publish_commit(void *ctx, struct commit *commit)
         commit->gen = cause;
     cluster_feed(a->cluster, commit);
     invalidate_kernel_caches(a, commit);
-    commit->gen = own; /* The store releases the generation that it gave the commit. */
+    commit->gen = own; /* Restore the original generation, because the store will release that one. */
     if (cause != 0)
         settle_release(a->settle, cause);
     if (earlier != 0)
@@ -225,7 +228,7 @@ static int open_mount(struct app *a, char **why)
         return mount_open_local(&config, &a->mount, &a->socket, why);
     int rc = mount_open(&config, &a->mount, why);
     if (rc == 0 && a->source.kind.is_cluster_dir)
-        mounted_announce(a->source.name, a->mountpoint);
+        mounted_lock_directory(a->source.name, a->mountpoint);
     return rc;
 }
 
@@ -234,7 +237,7 @@ static void warn_of_no_brokers(const struct app *a)
     static const char text[] = "this cluster has no brokers, so it has no controller, and topics get no logs; to add "
                                "brokers, mount it with --brokers=N";
     journal_error(a->errors, 0, "/brokers/ids", "%s", text);
-    if (!a->echo && !app_logs_to_stderr(a)) /* Otherwise the journal has already printed it. */
+    if (!a->echo && !app_logs_to_stderr(a)) /* In the other cases, journal_error() has printed the text. */
         daemon_warn(text);
 }
 
@@ -310,7 +313,7 @@ static void *serve_mount(void *arg)
     struct app *a = arg;
     pthread_setname_np(pthread_self(), "fuse");
     a->served = mount_serve(a->mount);
-    if (a->socket > 0) /* Otherwise the reader of the socket would wait forever for a reply. */
+    if (a->socket > 0) /* Shut the socket down, or its reader would wait forever for a reply. */
         shutdown(a->socket, SHUT_RDWR);
     set_and_notify(a, &a->ended);
     eventfd_write(a->end_event, 1);
@@ -405,7 +408,7 @@ static int serve_until_signal(struct app *a, char **why)
 int app_run_daemon(struct app *a, bool unmounts_if_killed)
 {
     g_autofree char *why = NULL;
-    if (address_space_is_limited()) /* By default, malloc reserves 64 MiB of address space for each thread. */
+    if (address_space_is_limited()) /* Use one malloc arena. By default, each thread reserves 64 MiB for its own. */
         mallopt(M_ARENA_MAX, 1);
     signals_block();
     int rc = guardian_begin(unmounts_if_killed);

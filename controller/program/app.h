@@ -1,6 +1,7 @@
 #pragma once
-/* Wires the parts together: store, mirror, cluster, mount. A plain mount, --run and --cat all go through it. Functions
- * that return an int return 0, or -errno with a reason. */
+/* Opens, runs and closes the parts of a mount: the store that holds the tree of znodes, the tree's copy in memory (the
+ * mirror), the cluster, and the FUSE server. A plain mount, --run and --cat all use this. Functions that return an int
+ * return 0, or -errno with a reason. */
 #include <pthread.h>
 #include "controller/program/options.h"
 #include "controller/source/source.h"
@@ -10,14 +11,14 @@ struct app {
     /* Set by the caller, before app_open(). */
     const struct options *options;
     struct source source;
-    char *mountpoint;          /* absolute, and freed with the app; NULL: there is no kernel, only `socket` */
-    struct terminal *terminal; /* as in struct mount_config; closed with the app */
+    char *mountpoint;          /* absolute, and freed by app_close(); NULL if FUSE requests come from `socket` */
+    struct terminal *terminal; /* where -i asks its questions, or NULL; closed by app_close() */
     /* Gets each line of `.state/errors`, and returns whether a terminal may show it too. May be NULL. */
     bool (*echo)(struct app *a, int err, const char *path, const char *line);
     bool stderr_is_terminal; /* Set by --run. stderr then shows the errors that no other terminal shows. */
     /* Called once the cluster has started, on the thread of app_serve(). */
     void (*ready)(struct app *a);
-    /* Called on that thread from then on, until the unmount. `ready` may set it. May be NULL. */
+    /* Called once a second after `ready`, on the same thread, until the unmount. `ready` may set it. May be NULL. */
     void (*each_second)(struct app *a);
     /* Called after the unmount, while the source is still open. May be NULL. */
     void (*unmounted)(struct app *a);
@@ -42,15 +43,14 @@ struct app {
     int served, begun; /* the results of mount_serve() and cluster_start() */
 };
 
-/* Returns what people call the cluster: --name, or else its first server or its path. It is printable, and to be
- * freed. */
+/* Returns a printable name for the cluster: --name, or else its first server or its path. The caller frees it. */
 char *app_label(const struct app *a);
 
 /* Returns whether the log, which gets each line of `.state/errors`, goes to stderr. That is the effect of -f. */
 bool app_logs_to_stderr(const struct app *a);
 
 int app_open(struct app *a, char **ret_why);
-/* Serves until the mount is gone, or until app_stop(), while the brokers start. */
+/* Serves FUSE requests until the unmount or app_stop(). Meanwhile, it starts the cluster on another thread. */
 int app_serve(struct app *a, char **ret_why);
 /* Makes app_serve() return. Any thread may call it. */
 void app_stop(struct app *a);

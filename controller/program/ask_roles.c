@@ -11,7 +11,7 @@
 
 enum { CONSUMER_REPLICA_ID = -1, LATEST = -1, FIRST_VERSION_WITH_EPOCH = 4, OFFSET_NOT_AVAILABLE = 78 };
 
-/* The replica's epoch lies from `low` to `high`. */
+/* The search for one replica's leader epoch, which lies from `low` to `high`. `guess` is the epoch to try next. */
 struct search {
     struct surveyed_replica *replica;
     int64_t low, high, guess;
@@ -75,7 +75,7 @@ static bool narrow_search(struct search *s, int code)
         s->high = s->guess - 1;
     else
         return false;
-    if (s->high == LEADER_EPOCH_NONE) /* The broker has accepted no state. */
+    if (s->high == LEADER_EPOCH_NONE) /* The epoch is below 0: no LeaderAndIsr request has set it yet. */
         r->is_unknown = false;
     s->guess = MAX((s->low + s->high) / 2, 0);
     return s->high >= 0 && s->low <= s->high;
@@ -107,7 +107,8 @@ static bool probe_epochs(
     return true;
 }
 
-/* Before Kafka 2.7, the caches learn of a new ISR up to a minute late. */
+/* Returns whether the /feature znode is enabled, as it is since Kafka 2.7. Before that version, the brokers' metadata
+ * caches learn of a new ISR up to a minute late. */
 static bool caches_have_current_isr(struct mirror *tree)
 {
     g_autoptr(Bytes) data = lookup_data(tree, "/feature");
@@ -115,7 +116,7 @@ static bool caches_have_current_isr(struct mirror *tree)
     return feature_decode(data, &version, &status, NULL) && status == 1;
 }
 
-/* Adds topic ids, leaders, replicas and ISRs from the metadata cache, which has the controller's last update. */
+/* Copies topic ids, leaders, replicas and ISRs, as the controller last sent them to the broker, into `survey`. */
 static void read_cache(struct mirror *tree, struct survey *survey, int32_t broker, const struct MetadataResponse *cache)
 {
     bool has_isr = caches_have_current_isr(tree);
@@ -143,7 +144,7 @@ void ask_roles(struct client *client, struct mirror *tree, struct survey *survey
     survey_forget_roles(survey);
     for (guint b = 0; names && b < survey->brokers->len; b++) {
         struct surveyed_broker *broker = survey->brokers->pdata[b];
-        if (!broker->has_cache) /* The report already says that this broker has not responded. */
+        if (!broker->has_cache) /* Skip the broker. ask_survey() has already reported that it does not respond. */
             continue;
         g_autoptr(GArray) searches = g_array_new(FALSE, FALSE, sizeof(struct search));
         g_autoptr(Request) cache = all_topics_request();
@@ -153,7 +154,7 @@ void ask_roles(struct client *client, struct mirror *tree, struct survey *survey
             responds = probe_epochs(client, tree, survey, broker->id, searches);
         request_send_to(cache, client, tree, broker->id);
         const struct MetadataResponse *response = request_wait(cache);
-        /* A broker that has just started lists no brokers, and has not been told its roles. */
+        /* Ignore a response that lists no brokers. Its broker has just started, and has not been told its roles. */
         broker->has_roles = responds && response && response->Brokers.n > 0;
         survey->has_roles |= broker->has_roles;
         if (broker->has_roles)

@@ -4,6 +4,6 @@
 
 struct client;
 
-/* Asks each broker of the survey about the replicas that `tree` assigns to it, and blocks. The responses replace
- * those of an earlier call. */
+/* Asks each broker in `survey` about the replicas that `tree` assigns to it, and blocks. The results are stored in
+ * `survey`, where they replace those of an earlier call. */
 void ask_roles(struct client *client, struct mirror *tree, struct survey *survey);

@@ -13,7 +13,7 @@ struct asking {
     struct mirror *tree;
     const GPtrArray *local;
     struct survey *survey;
-    GHashTable *failures; /* "WHAT (WHY" -> the ids of the brokers, as text */
+    GHashTable *failures; /* maps a failure, such as "logs (no response", to its brokers, such as "1,2" */
 };
 
 static const char *why_unanswered(const Request *r)
@@ -21,7 +21,7 @@ static const char *why_unanswered(const Request *r)
     return r->err == EOPNOTSUPP ? "not offered" : "no response";
 }
 
-/* Brokers with the same failure are named together, so that the report stays short on a large cluster. */
+/* Adds the request's broker to `failures`. Brokers with the same failure share an entry, to keep the report short. */
 static void note_failure(const struct asking *a, const Request *r, const char *what, int code)
 {
     const char *why = r->response ? kafka_error_name(code) : why_unanswered(r);
@@ -31,7 +31,8 @@ static void note_failure(const struct asking *a, const Request *r, const char *w
             a->failures, key, g_strdup_printf("%s%s%d", others ? others : "", others ? "," : "", r->broker));
 }
 
-/* Only a log dir with a cluster id counts. Any other was not read, or may belong to another cluster. */
+/* Returns whether one of the broker's log dirs was read on this machine. Only a log dir with a cluster id counts,
+ * because any other was not read, or may belong to another cluster. */
 static bool has_local_log_dirs(const GPtrArray *local, int32_t broker)
 {
     for (guint b = 0; b < local->len; b++) {
@@ -53,7 +54,7 @@ static Request *all_logs_request(void)
     return r;
 }
 
-/* This skips future logs, which are moving between the broker's log dirs, and the metadata log, which is no topic. */
+/* Adds the reported logs to `dir`, except future logs (which are moving between log dirs) and KRaft's metadata log. */
 static void add_logs(struct check_log_dir *dir, const struct DescribeLogDirsResponse_DescribeLogDirsResult *told)
 {
     WIRE_FOREACH (t, told->Topics) {
@@ -94,12 +95,12 @@ static void read_cache(const struct asking *a, struct surveyed_broker *broker, c
             g_ptr_array_add(broker->cached_topics, g_strdup(t->Name));
 }
 
-/* The responses can be large, so only those of a few brokers are kept at a time. */
+/* Asks `n` brokers at once for their logs and cached topics. The caller keeps `n` small, as responses can be large. */
 static void survey_brokers(const struct asking *a, const int32_t *ids, guint n)
 {
     g_autoptr(GPtrArray) logs = request_list_new(), caches = request_list_new();
     struct permissions permissions = {0};
-    bool has_caches = !dialect_of(a->tree).kraft; /* A KRaft broker's cache is the metadata log. */
+    bool has_caches = !dialect_of(a->tree).kraft; /* Skip KRaft's caches, which only repeat the metadata log. */
     for (guint i = 0; i < n; i++) {
         g_ptr_array_add(logs, has_local_log_dirs(a->local, ids[i]) ? NULL : all_logs_request());
         g_ptr_array_add(caches, has_caches ? all_topics_request() : NULL);
@@ -135,8 +136,6 @@ void ask_survey(struct client *client, struct mirror *tree, const GPtrArray *loc
         survey_add_unseen(survey, "%s: broker%s %s)", kind, strchr(brokers, ',') ? "s" : "", brokers);
     }
 }
-
-/* ---- topics by name ---- */
 
 static void note_result(struct named_topic *t, int code)
 {
@@ -189,8 +188,8 @@ static void ask_each_broker(const struct asking *a, const GPtrArray *topics)
     }
 }
 
-/* Returns why requests must not name topics, or NULL if they may. The probe reveals a server that would create the
- * deleted topics again (client/auto_creation.h). */
+/* Returns why Metadata requests must not name topics, or NULL if they may. It asks for a topic that does not exist, to
+ * detect a server that creates every named topic, and so would revive deleted ones (client/auto_creation.h). */
 static const char *why_names_are_unsafe(const struct asking *a)
 {
     const char *why = "no response";

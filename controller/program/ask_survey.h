@@ -1,5 +1,5 @@
 #pragma once
-/* Asks running brokers which logs and topics they hold, for --check. */
+/* For --check: asks running brokers which logs and topics they hold, and stores the results in a struct survey. */
 #include "controller/check/survey.h"
 
 struct client;

@@ -18,7 +18,7 @@ struct cat {
     int status;
 };
 
-/* Returns whether the error's subject is at, above or directly below `path`. A final `*` stands for its directory. */
+/* Returns whether `subject` is `path`, an ancestor of it, or its child. A final `*` stands for its directory. */
 static bool concerns_path(const char *subject, const char *path)
 {
     g_autofree char *top = g_str_has_suffix(subject, "/*") ? path_parent(subject) : g_strdup(subject);
@@ -59,7 +59,7 @@ static bool write_stdout(struct cat *c, const GString *text)
     return false;
 }
 
-/* `read_path` works as browser_read() does. */
+/* Prints the content of each operand, or its error. `read_path` appends the content, and returns 0 or an errno. */
 static void print_each(
         struct cat *c, char **operands, int (*read_path)(void *reader, const char *path, GString *out), void *reader)
 {
@@ -102,8 +102,8 @@ static int read_from_mount(void *mounted, const char *path, GString *out)
     return err;
 }
 
-/* Returns whether to read through the mount that was found. Unless the user has named it, a read-only or dead mount is
- * not used: the store can be read beside it, and then this command's own options apply. */
+/* Returns whether to read through a running mount. A read-only or dead mount is used only if the user has named its
+ * mount point. The store can be opened beside such a mount, and then this command's own options apply. */
 static bool needs_mount(const struct mounted *m)
 {
     return m->mount && (m->is_named || (!m->mount->is_read_only && m->err != -ENOTCONN));

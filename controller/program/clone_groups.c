@@ -7,7 +7,7 @@
 struct copy {
     struct query *query;
     const struct inventory *inventory;
-    GHashTable *topics; /* topic_cache_new() */
+    GHashTable *topics; /* the assignments that have been read from the tree (topic_cache_new()) */
     struct contents *contents;
 };
 

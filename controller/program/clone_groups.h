@@ -3,5 +3,5 @@
 #include "controller/clone/contents.h"
 #include "controller/readers/inventory.h"
 
-/* `v` has the topics as the brokers list them, which may be more than the query's tree has. */
+/* Adds the groups and their offsets to `ret`. `v` has the brokers' topics, which may be more than `q->tree` has. */
 void clone_copy_groups(struct query *q, const group_list *groups, const struct inventory *v, struct contents *ret);

@@ -35,7 +35,8 @@ static bool has_all_leaders(const struct topic_info *t)
     return true;
 }
 
-/* No broker can report the offsets of a topic whose deletion has begun. Such a topic must not make the clone fail. */
+/* Returns whether the topic is marked for deletion, and the brokers no longer list it with all its leaders. No broker
+ * can report the offsets of such a topic, so the callers skip it instead of failing the clone. */
 static bool is_being_deleted(const struct copy *c, const char *topic, const struct topic_info *t)
 {
     return !has_all_leaders(t) && lookup_topic_is_marked(c->query->tree, topic);
@@ -92,12 +93,12 @@ static bool is_down(const struct copy *c, const struct broker_info *b)
     return !b->responds && !lookup_is_registered(c->query->tree, b->id);
 }
 
-static bool is_being_copied(const struct replica_info *r)
+static bool is_still_being_added(const struct replica_info *r)
 {
     return r->adding && !r->in_sync;
 }
 
-/* Fails the query if a broker's logs are unknown. A dead broker is named first, since it causes many other failures. */
+/* Fails the query if a broker's logs are unknown. Dead brokers are checked first, as they cause other failures too. */
 static void check_brokers(struct copy *c)
 {
     struct query *q = c->query;
@@ -105,7 +106,7 @@ static void check_brokers(struct copy *c)
     FOREACH_PARTITION (t, p, v) {
         WIRE_FOREACH (r, p->replicas) {
             const struct broker_info *b = inventory_broker(v, r->broker);
-            if (b && is_down(c, b) && !is_being_copied(r))
+            if (b && is_down(c, b) && !is_still_being_added(r))
                 query_fail(q, ETIMEDOUT, "broker %d is down, so the size of its replica of %s-%d is unknown", b->id,
                         t->name, p->id);
         }
@@ -134,7 +135,7 @@ static void read_partitions(struct copy *c)
         read_offsets(c);
 }
 
-/* The text is empty if the response has no id, as before Kafka 2.8. */
+/* Writes the topic's id to `ret` as text, or "" if the response has no id, as before Kafka 2.8. */
 static void format_topic_id(const struct MetadataResponseTopic *t, char ret[23])
 {
     *ret = '\0';
@@ -164,7 +165,7 @@ static void check_same_topics(struct copy *c)
 /* ---- copying ---- */
 
 /* Returns the known replica sizes. A replica that a move has removed since the tree was read gets the leader's size. */
-static GArray *sizes_of(struct copy *c, const struct topic_info *t, const struct partition_info *p,
+static GArray *known_replica_sizes(struct copy *c, const struct topic_info *t, const struct partition_info *p,
         const struct partition_assignment *assigned)
 {
     GArray *sizes = g_array_new(FALSE, FALSE, sizeof(struct staged_size));
@@ -173,7 +174,7 @@ static GArray *sizes_of(struct copy *c, const struct topic_info *t, const struct
         const struct replica_info *r = partition_replica(p, broker);
         if (!r)
             r = partition_replica(p, p->leader);
-        if (r && !is_being_copied(r) && replica_bytes(c->query, &c->inventory, t, p, r) != UNKNOWN)
+        if (r && !is_still_being_added(r) && replica_bytes(c->query, &c->inventory, t, p, r) != UNKNOWN)
             g_array_append_vals(sizes, &(struct staged_size){broker, r->bytes}, 1);
     }
     if (sizes->len == 0)
@@ -202,7 +203,7 @@ static void copy_partition(struct copy *c, const struct topic_info *t, const str
     const struct partition_info *p = topic_partition_info(t, assigned->partition);
     if (p->end < p->start)
         query_fail(q, EBUSY, "%s-%d was truncated while it was read; try again", t->name, p->id);
-    g_autoptr(GArray) sizes = sizes_of(c, t, p, assigned);
+    g_autoptr(GArray) sizes = known_replica_sizes(c, t, p, assigned);
     if (q->failure.err != 0)
         return;
     if (p->stalled)
@@ -245,7 +246,7 @@ static void copy_topic(struct copy *c, const char *topic)
     }
 }
 
-/* Copies each log dir's capacity. Used space that the clone's logs do not account for becomes a fixed amount. */
+/* Copies each log dir's capacity, and how much of it is used by anything other than the clone's logs. */
 static void copy_disks(struct copy *c, const struct broker_info *b)
 {
     const char *broker = query_format(c->query, "broker %d", b->id);
@@ -281,7 +282,7 @@ static void copy_partitions(struct copy *c)
             contents_leave_out(c->contents, "topics that were created while the cluster was read", t->name);
 }
 
-/* Groups come first, so that no committed offset is newer than the end of its partition. */
+/* Reads all values into `ret`. Groups are read first, so that no committed offset is beyond its partition's end. */
 static void copy_all(struct query *q, struct contents *ret)
 {
     struct copy c = {.query = q, .contents = ret};
@@ -320,9 +321,9 @@ static bool has_staged_values(struct mirror *tree)
     return topics->len > 0 || mirror_exists(tree, STAGED_DISKS);
 }
 
-/* Fails unless the tree itself has the offsets, as staged values and hosted groups, which every clone keeps. Without
- * them, a topic would look empty although it may have messages. */
-static int check_tree_has_all(const struct source *s, struct mirror *tree, char **ret_why)
+/* Returns an error unless the tree itself stores the offsets and groups (kafka/staged.h), which every clone then keeps.
+ * Without them, a topic would look empty although it may have messages. */
+static int check_tree_has_offsets(const struct source *s, struct mirror *tree, char **ret_why)
 {
     if (!s->cluster_dir && !has_staged_values(tree))
         return explain(-EINVAL, ret_why,
@@ -343,7 +344,7 @@ int clone_read_offsets(const struct source *s, struct mirror *tree, struct conte
     if (rc < 0)
         return rc;
     if (!client)
-        return check_tree_has_all(s, tree, ret_why);
+        return check_tree_has_offsets(s, tree, ret_why);
     struct journal *errors = journal_new(ERRORS_BYTES);
     struct readers *readers = readers_new(&(struct readers_config){
             .tree = tree,

@@ -3,6 +3,7 @@
 #include "controller/clone/contents.h"
 #include "controller/source/source.h"
 
-/* `tree` has just been read from the source. The caller frees `*ret`, which stays NULL if there are no brokers to ask.
- * Blocks, and returns 0 or -errno with a reason. After -EBUSY the cluster has changed, and a newer tree may help. */
+/* Asks the brokers about the partitions in `tree`, which must have just been read from the source. The caller frees
+ * `*ret`, which stays NULL if there are no brokers to ask. Blocks, and returns 0 or -errno with a reason. -EBUSY means
+ * that the cluster has changed meanwhile, so another try with a newer tree may succeed. */
 int clone_read_offsets(const struct source *s, struct mirror *tree, struct contents **ret, char **ret_why);

@@ -30,8 +30,8 @@ static bool in_list(const char *const *list, const char *name)
     return false;
 }
 
-/* These options concern only mount(8) and fstab(5). `mount -t fuse.kafkafs` asks for `dev`, `suid` and `exec`, which
- * are never granted. */
+/* These options are accepted and ignored, because they concern only mount(8) and fstab(5). `mount -t fuse.kafkafs` asks
+ * for `dev`, `suid` and `exec`, which are never granted. */
 static const char *const ignored[] = {"rw", "dev", "suid", "exec", "nodev", "nosuid", "noexec", "auto", "noauto",
         "user", "nouser", "users", "owner", "group", "defaults", "_netdev", "nofail", "default_permissions",
         /* znodes have no time of access */
@@ -190,10 +190,10 @@ static bool set_wait(struct options *o, const char *value)
     return strcmp(value, "strict") == 0;
 }
 
-/* These are the options of kafkafs itself, first without a value and then with one. */
+/* The next three tables list the options of kafkafs itself. Only those in `values` take a value. */
 static const struct {
     const char *name;
-    size_t flag; /* offset of its bool */
+    size_t flag; /* the offset of the option's bool in struct options */
 } flags[] = {
         {"ro", offsetof(struct options, read_only)},
         {"raw", offsetof(struct options, raw)},

@@ -2,7 +2,7 @@
 /* Parses the options of -o. Several of them are also long options, which options.c passes on. */
 #include "controller/program/options.h"
 
-/* These return 0, or -EINVAL with a reason. The first takes one option, and the second a list with commas. */
+/* These parse one option, or a comma-separated list of options, into `o`. They return 0, or -EINVAL with a reason. */
 int parse_mount_option(struct options *o, const char *option, char **ret_why);
 int parse_mount_options(struct options *o, const char *list, char **ret_why);
 

@@ -9,7 +9,7 @@
 #include "fs/base/explain.h"
 #include "fs/store/local/local.h"
 
-/* If no process has the store open for writing, its mount is asked only to learn whether the daemon is dead. */
+/* The shorter timeout for a mount whose store has no writer. The request then only tests if the daemon is dead. */
 enum { IDLE_PATIENCE_MS = 1000 };
 
 void mounted_clear(struct mounted *m)
@@ -25,7 +25,7 @@ static struct flock lock_for_mount(const char *minor, short type)
             .l_type = type, .l_whence = SEEK_SET, .l_start = g_ascii_strtoll(minor, NULL, 10), .l_len = 1};
 }
 
-void mounted_announce(const char *directory, const char *mountpoint)
+void mounted_lock_directory(const char *directory, const char *mountpoint)
 {
     g_autofree char *minor = mounted_minor(mountpoint);
     int fd = minor ? open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1;
@@ -36,7 +36,7 @@ void mounted_announce(const char *directory, const char *mountpoint)
         close(fd);
 }
 
-static bool is_announced(const char *directory, const struct mount_line *mount)
+static bool is_locked_by_mount(const char *directory, const struct mount_line *mount)
 {
     int fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (fd < 0)
@@ -54,8 +54,8 @@ static bool has_identity(const char *directory, const char *identity)
     return g_strcmp0(actual, identity) == 0;
 }
 
-/* Asks the daemon for its directory, and takes the mount over. `seen_at` is where this process looks for that
- * directory, or NULL for the daemon's own path. */
+/* Asks the mount's daemon which cluster directory it serves. The result owns `mount`. Its `directory` is set only if
+ * that directory is found at `seen_at`, or, if `seen_at` is NULL, at the path that the daemon reports. */
 static struct mounted ask_for_directory(struct mount_line *mount, const char *seen_at, int64_t patience_ms)
 {
     g_autoptr(GString) identity = g_string_new(NULL);
@@ -71,7 +71,7 @@ static struct mounted ask_for_directory(struct mount_line *mount, const char *se
 
 /* Returns whether the mount's user may be the store's daemon, which runs as root or as the store's owner. The name of a
  * mount proves nothing, because any user can give a mount any name. */
-static bool may_serve(const struct mount_line *mount, const char *metadata)
+static bool may_be_daemon_of_store(const struct mount_line *mount, const char *metadata)
 {
     struct stat st;
     return mount->user == 0 || stat(metadata, &st) < 0 || st.st_uid == mount->user;
@@ -84,14 +84,14 @@ struct mounted mounted_by_directory(const char *directory, int64_t patience_ms)
     struct mounted best = {0};
     for (guint i = 0; i < mounts->len && !best.directory; i++) {
         const struct mount_line *mount = mounts->pdata[i];
-        bool has_lock = is_announced(directory, mount), has_name = strcmp(mount->source, directory) == 0;
-        if ((!has_lock && !has_name) || !may_serve(mount, metadata))
+        bool has_lock = is_locked_by_mount(directory, mount), has_name = strcmp(mount->source, directory) == 0;
+        if ((!has_lock && !has_name) || !may_be_daemon_of_store(mount, metadata))
             continue;
         bool is_idle = !has_lock && !mount->is_read_only && store_is_idle(metadata);
         g_auto(Mounted) m = ask_for_directory(
                 g_steal_pointer(&mounts->pdata[i]), directory, is_idle ? IDLE_PATIENCE_MS : patience_ms);
-        /* If the daemon has not named its directory, its mount counts as long as the store is in use. An older daemon
-         * (-ENOENT) takes no lock, so it must match by name. */
+        /* If the daemon has not said which directory it serves, accept its mount as long as the store is in use. An
+         * older daemon (-ENOENT) takes no lock, so its mount must also have the directory's name. */
         bool is_likely = m.err != 0 && !is_idle && (has_name || m.err != -ENOENT);
         bool is_better = !best.mount || best.err == -ENOTCONN;
         if (m.directory || (is_better && (is_likely || m.err == -ENOTCONN))) {
@@ -126,7 +126,8 @@ int mounted_explain(const struct mounted *m, const char *path, int err, char **r
     return explain(err, ret_why, "%s%s: %s", mountpoint, path, strerror(-err));
 }
 
-/* Returns a given option that decides what the files show, or NULL. A running mount cannot follow such an option. */
+/* Returns the name of a command-line option in `o` that would change what the files show, or NULL if there is none. A
+ * mount that is already running cannot apply such an option. */
 static const char *find_option_of_mount(const struct options *o)
 {
     if (o->cluster_id)

@@ -15,8 +15,8 @@ enum { MOUNTED_PATIENCE_MS = 5000 };
 
 struct mounted {
     struct mount_line *mount; /* NULL if there is none */
-    /* 0 if the daemon has named its directory. Otherwise it is -ENOENT for an older daemon or another kind of source,
-     * -ENOTCONN for a dead one, or another error of mounted_file_read(). */
+    /* 0 if the daemon has said which directory it serves. Otherwise it is -ENOENT for an older daemon or another kind
+     * of source, -ENOTCONN for a dead daemon, or another error of mounted_file_read(). */
     int err;
     char *directory; /* the cluster directory's current path; NULL if it is unknown or unreachable */
     bool is_named;   /* The user gave the mount point as SOURCE. */
@@ -26,8 +26,8 @@ void mounted_clear(struct mounted *m);
 typedef struct mounted Mounted;
 G_DEFINE_AUTO_CLEANUP_CLEAR_FUNC(Mounted, mounted_clear)
 
-/* The daemon calls this to take the lock until it exits. If that fails, commands find the mount by name. */
-void mounted_announce(const char *directory, const char *mountpoint);
+/* Takes the lock described above, until the daemon exits. If that fails, commands find the mount by name. */
+void mounted_lock_directory(const char *directory, const char *mountpoint);
 
 /* Returns the mount of this cluster directory, whose path must be absolute and have no links. */
 struct mounted mounted_by_directory(const char *directory, int64_t patience_ms);

@@ -45,7 +45,8 @@ static int copy_names(const char *path, int out)
     return n < 0 ? errno : 0;
 }
 
-/* Returns 0 or an errno. The file is closed before the child reports, because an open file keeps the mount busy. */
+/* Copies a file's content, a directory's names or a link's target to `out`. Returns 0 or an errno. The file is closed
+ * before the child reports its result, because an open file keeps the mount busy. */
 static int copy_path(const char *path, int out)
 {
     int in = open(path, O_RDONLY | O_NOFOLLOW);
@@ -70,7 +71,7 @@ static pid_t start_child(const char *path, int out, int done)
     if (child != 0)
         return child;
     prctl(PR_SET_PDEATHSIG, SIGKILL);
-    /* A monitor reads these until every process has closed them, and this child may hang. */
+    /* Close stdout and stderr, because this child may hang, and a monitoring system reads them to their end. */
     close(STDOUT_FILENO);
     close(STDERR_FILENO);
     if (out < 0)
@@ -82,14 +83,14 @@ static pid_t start_child(const char *path, int out, int done)
 
 /* ---- the parent ---- */
 
-/* Even SIGKILL may not end a child while the daemon holds its request. */
+/* Kills the child without waiting for it, because even SIGKILL may not end it while the daemon holds its request. */
 static void kill_without_waiting(pid_t child)
 {
     if (child > 0)
         kill(child, SIGKILL);
 }
 
-/* Waits for the reader, and probes the daemon meanwhile. Returns the reader's 0 or errno, or why it has sent none. */
+/* Waits for the reader while probing the daemon. Returns the reader's 0 or errno, or EINTR, ETIME or EHOSTDOWN. */
 static int await_reader(pid_t reader, const char *mountpoint, const int done[2], int64_t patience_ms)
 {
     int64_t heard_ms = monotonic_ms();
@@ -138,7 +139,7 @@ int mounted_file_copy(const struct mount_line *mount, const char *path, int64_t 
     int err = reader < 0 ? errno : await_reader(reader, mount->mountpoint, done, patience_ms);
     close(done[0]);
     close(done[1]);
-    /* After an unmount the child may have read the empty directory below, or another mount. */
+    /* Fail if the mount is gone, because the child may then have read the empty mount point, or another mount. */
     g_autofree char *minor = mounted_minor(mount->mountpoint);
     if (g_strcmp0(minor, mount->minor) != 0)
         err = ENOTCONN;

@@ -2,7 +2,7 @@
 #include "controller/engine/controller_thread.h"
 #include "controller/kafka/ports.h"
 
-/* For a source that has neither hosted nor remote brokers: `.state/brokers` is empty. */
+/* Stands in for the brokers of a source that has neither hosted nor remote ones. `.state/brokers` is then empty. */
 extern const struct brokers_port no_brokers;
-/* For a controller thread without hosted brokers. No broker can become the controller, so the thread sends nothing. */
+/* Stands in for the link to hosted brokers if there are none. No broker becomes the controller, so nothing is sent. */
 extern const struct broker_link no_brokers_link;

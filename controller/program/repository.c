@@ -26,7 +26,7 @@ struct command_state {
     struct app app;
     struct repository repository;
     struct complaints complaints;
-    GPtrArray *expected;       /* NULL without --expect */
+    GPtrArray *expected;       /* the changes listed by --expect or approved at the terminal, or NULL */
     struct terminal *terminal; /* NULL unless --apply needs approval, and has a terminal to ask at */
     atomic_bool is_interrupted;
     atomic_bool ends_by_itself; /* While this is set, a signal does not end the process at once. */
@@ -43,7 +43,7 @@ static void say_all(const GPtrArray *lines)
         run_say("%s", (char *)lines->pdata[i]);
 }
 
-/* Prints the complaints so far, and returns whether there was no error. */
+/* Prints the errors and warnings that have been collected, and returns whether there has been no error. */
 static bool report_complaints(struct command_state *s)
 {
     g_autoptr(GPtrArray) lines = complaints_take(&s->complaints);
@@ -51,7 +51,8 @@ static bool report_complaints(struct command_state *s)
     return s->complaints.errors == 0;
 }
 
-/* Prints all errors but the poller's about parts that it cannot read. current.c reports those that are needed. */
+/* Prints a line of `.state/errors`, unless it says that a part of the cluster cannot be read. repository/current.c
+ * reports that failure itself if the command needs the part. */
 static bool print_error(struct app *a, int err, const char *path, const char *line)
 {
     if (!strstr(line, ": cannot read "))

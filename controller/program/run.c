@@ -159,13 +159,13 @@ static void die_of_interrupt(void)
     sigprocmask(SIG_UNBLOCK, &set, NULL);
 }
 
-/* Sets the variables of the bats library, unless the caller has set them. */
+/* Sets KAFKAFS_CLUSTER and KAFKAFS_BOOTSTRAP for the command, as the bats library does, unless they are set. */
 static void export_hosted_cluster(const struct app *a)
 {
     g_autofree char *path = g_build_filename(a->mountpoint, ".state", "bootstrap", NULL), *servers = NULL;
     struct stat st;
     setenv("KAFKAFS_CLUSTER", a->source.cluster_dir, 0);
-    /* If no broker listens, a read would log an error that the user has not caused. A stat tells that quietly. */
+    /* Read the file only if stat() shows that a broker listens, or the user would see an error they did not cause. */
     bool is_known = stat(path, &st) == 0 && st.st_size != UNKNOWN_SIZE;
     if (is_known && g_file_get_contents(path, &servers, NULL, NULL))
         setenv("KAFKAFS_BOOTSTRAP", g_strchomp(servers), 0);
@@ -176,14 +176,15 @@ static struct run_end supervise(const struct app *a, pid_t daemon, int ready_fd,
     struct statfs ignored;
     int interruption = await_mount(ready_fd, signals->fd);
     if (interruption != 0) {
-        /* A daemon that is still connecting does not answer a signal, and has changed nothing. */
+        /* After a signal, use SIGKILL. A connecting daemon does not react to SIGTERM, and has changed nothing. */
         end_daemon(daemon, interruption > 0 ? SIGKILL : SIGTERM);
         return (struct run_end){.status = RUN_FAILED, .signal = MAX(interruption, 0)};
     }
     if (a->source.cluster_dir)
         export_hosted_cluster(a);
     struct run_end end = run_child(a->options->operands, a->mountpoint, signals);
-    /* The kernel sends RELEASE without waiting for it. This request queues behind those of the command's files. */
+    /* Wait until the daemon has learned that the command's files are closed. The kernel sends their RELEASE requests
+     * without waiting for the replies, and this statfs() queues behind them. */
     statfs(a->mountpoint, &ignored);
     enum daemon_status served = end_daemon(daemon, SIGTERM);
     if (end.status == 0 && served != DAEMON_DONE)
@@ -218,7 +219,7 @@ int run_command(const struct options *o)
     int ready_fd = -1;
     int rc = find_source(o, &a.source, &why);
     if (rc == 0)
-        rc = run_signals_take(&signals);
+        rc = run_signals_block(&signals);
     if (rc == 0 && o->interactive)
         rc = open_terminal(&a, &why);
     if (rc == 0)
@@ -236,7 +237,8 @@ int run_command(const struct options *o)
         end = supervise(&a, daemon, ready_fd, &signals);
     else
         daemon_fail(why ? why : strerror(-rc));
-    if (is_in_namespace && !is_shell && end.status != 0 && end.signal == 0) /* The namespace may be the cause. */
+    /* If the command has failed in a user namespace, mention the namespace, because it may have caused the failure. */
+    if (is_in_namespace && !is_shell && end.status != 0 && end.signal == 0)
         daemon_fail(RUN_NAMESPACE_NOTE);
     if (a.mountpoint)
         run_place_remove(a.mountpoint);

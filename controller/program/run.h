@@ -1,8 +1,8 @@
 #pragma once
 /*
  * --run: a mount that lasts as long as one command. The caller's process starts the daemon and the command, and waits.
- * The daemon has a session of its own, so the terminal's signals do not reach it. It does all the tidying up, because
- * the first process may be killed.
+ * The daemon has a session of its own, so the terminal's signals do not reach it. The daemon also cleans up at the
+ * end, because the caller's process may be killed.
  *
  *   run_place.h      the private directory
  *   run_namespace.h  the right to mount on it

@@ -15,20 +15,20 @@
 #include "fs/base/text.h"
 #include "fs/fuse/callers/programs.h"
 
-/* How long a command that is told to end can still use the mount, for its traps. */
+/* How long the command can still use the mount after SIGTERM or SIGHUP, so that its trap handlers can run. */
 enum { GRACE_MS = 2000 };
 enum { STOPPED_POLL_MS = 100 };
 
-int run_signals_take(struct run_signals *ret)
+int run_signals_block(struct run_signals *ret)
 {
     static const int taken[] = {SIGCHLD, SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGTSTP};
     sigset_t set;
     sigemptyset(&set);
-    signal(SIGCHLD, SIG_DFL); /* If it is ignored, a child leaves no status. */
+    signal(SIGCHLD, SIG_DFL); /* While SIGCHLD is ignored, the kernel discards a child's exit status. */
     for (size_t i = 0; i < G_N_ELEMENTS(taken); i++) {
         struct sigaction action;
         sigaction(taken[i], NULL, &action);
-        if (action.sa_handler != SIG_IGN) /* nohup must keep working. */
+        if (action.sa_handler != SIG_IGN) /* An ignored signal stays ignored, so that nohup works. */
             sigaddset(&set, taken[i]);
     }
     sigprocmask(SIG_BLOCK, &set, &ret->before);
@@ -83,8 +83,8 @@ static _Noreturn void execute(char *const *command, const char *mountpoint, cons
         say_failed(mountpoint, errno);
         _exit(RUN_FAILED);
     }
-    prctl(PR_SET_PDEATHSIG,
-            SIGHUP); /* After kill -9 of kafkafs, a shell would compete with the caller's for the keys. */
+    /* Send the command SIGHUP if kafkafs is killed, or a shell would compete with the caller's shell for input. */
+    prctl(PR_SET_PDEATHSIG, SIGHUP);
     sigprocmask(SIG_SETMASK, mask, NULL);
     execvp(program, command);
     int err = errno;
@@ -104,8 +104,8 @@ static bool has_resumed(pid_t child, pid_t parent)
     return !strstr(status, "\nState:\tT") && !strstr(status, "\nState:\tt");
 }
 
-/* Runs in a watcher process, which continues the stopped parent as soon as the child runs again. Only the parent is
- * notified of that, and it cannot react while it is stopped. */
+/* Runs in a watcher process, which polls until the child runs again, and then continues the stopped parent. The kernel
+ * notifies only the parent when the child continues, and a stopped parent cannot react. */
 static _Noreturn void continue_parent_with(pid_t child, pid_t parent)
 {
     prctl(PR_SET_PDEATHSIG, SIGKILL);
@@ -119,7 +119,7 @@ static _Noreturn void continue_parent_with(pid_t child, pid_t parent)
     _exit(0);
 }
 
-/* Stops this process, so that the caller's shell sees a stopped job, until either of the two is continued. */
+/* Stops this process until it or the child is continued, so that the caller's shell sees a stopped job. */
 static void stop_with_child(pid_t child)
 {
     pid_t self = getpid(), watcher = fork();
@@ -158,7 +158,7 @@ static struct run_end await_child(pid_t child, int signals)
         struct signalfd_siginfo info;
         int wait_ms = deadline_ms == 0 ? -1 : (int)MAX(deadline_ms - monotonic_ms(), 0);
         int ready = poll(&(struct pollfd){.fd = signals, .events = POLLIN}, 1, wait_ms);
-        if (ready == 0) { /* An interactive shell ignores SIGTERM, and would stay in a dead directory. */
+        if (ready == 0) { /* GRACE_MS is over. Send SIGHUP, because an interactive shell ignores SIGTERM. */
             kill(child, SIGHUP);
             return end;
         }
@@ -168,7 +168,7 @@ static struct run_end await_child(pid_t child, int signals)
         if (signal == SIGCHLD && reap(child, &end))
             return end;
         bool is_from_keyboard = info.ssi_code == SI_KERNEL && signal != SIGHUP;
-        if (signal == SIGCHLD || is_from_keyboard) /* The terminal has signaled the child too. */
+        if (signal == SIGCHLD || is_from_keyboard) /* Do not forward a key's signal: the child got it too. */
             continue;
         kill(child, signal);
         if (deadline_ms == 0 && (signal == SIGTERM || signal == SIGHUP)) {
@@ -187,7 +187,7 @@ struct run_end run_child(char *const *command, const char *mountpoint, const str
         say_failed("cannot start the command", errno);
         return (struct run_end){.status = RUN_FAILED};
     }
-    /* These two go to the whole job. This process ignores them, because reap() stops it if the child stops. */
+    /* Ignore these two signals, which go to the whole job. reap() stops this process anyway if the child stops. */
     signal(SIGTTIN, SIG_IGN);
     signal(SIGTTOU, SIG_IGN);
     return await_child(child, signals->fd);

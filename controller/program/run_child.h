@@ -13,8 +13,9 @@ struct run_end {
     int signal; /* the signal that has ended the command or kafkafs, or 0 */
 };
 
-/* Blocks the signals that would end or stop this process, unless the caller ignores them. 0 or -errno. */
-int run_signals_take(struct run_signals *ret);
+/* Blocks SIGCHLD and the signals that would end or stop this process, and opens a signalfd for them. A signal that was
+ * ignored at the start, other than SIGCHLD, stays ignored. Returns 0 or -errno. */
+int run_signals_block(struct run_signals *ret);
 /* Returns whether the command is a shell on a terminal. `command` ends with NULL, and is empty for the user's shell. */
 bool run_child_is_interactive(char *const *command);
 /* Runs the command in the mount, and returns when the command has ended or this process is told to end. */

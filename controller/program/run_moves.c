@@ -14,8 +14,6 @@ enum { MAX_NAMED = 20, REMINDER_DAYS = 7 };
 static const struct saved_kind saved_plan = {"the plan of the unfinished moves", "plan", ".json"};
 static const struct saved_kind saved_report = {"the report", "report", ".txt"};
 
-/* ---- at the start ---- */
-
 static void remind_of_saved_plan(const struct app *a)
 {
     g_autofree char *path = run_find_saved(a->source.name, &saved_plan, REMINDER_DAYS), *text = NULL;
@@ -49,8 +47,6 @@ void run_moves_greet(const struct app *a)
         run_say("these configs have a throttle that no running move uses: %s", configs);
     remind_of_saved_plan(a);
 }
-
-/* ---- at the end ---- */
 
 G_GNUC_PRINTF(2, 3) static void say_and_record(GString *report, const char *fmt, ...)
 {

@@ -1,10 +1,11 @@
 #pragma once
-/* What --run says about moves and throttles, at its start and at its end. */
+/* What --run prints about partition reassignments (moves) and their throttles, at its start and at its end. */
 #include "controller/program/app.h"
 
-/* For an interactive shell: names the running moves, and what an earlier mount has left unfinished. */
+/* Prints the running moves, and what an earlier mount has left unfinished. Call it before an interactive shell. */
 void run_moves_greet(const struct app *a);
-/* After the unmount: names what is left. The terminal may be gone, so this also saves the report and a plan if moves
- * were dropped or a throttle stays. `command` is that of run_undo_command(). Returns true if a waiting move was dropped
- * or skipped. If it saves a plan, `*ret_plan` is that file's path, which the caller frees. */
+/* Prints the moves and throttles that are left after the unmount. If moves were dropped or a throttle stays, it also
+ * saves the report and a plan of the moves, because the terminal may be gone. `command` is the shell command that
+ * mounts the cluster again. Returns true if a waiting move was dropped or skipped. If it saves a plan, `*ret_plan` is
+ * that file's path, which the caller frees. */
 bool run_moves_report(const struct app *a, const char *command, char **ret_plan);

@@ -14,11 +14,9 @@
 #include "fs/fuse/mount.h"
 #include "fs/fuse/mountpoint.h"
 
-/* ---- Kerberos tickets ---- */
-
-/* Each user namespace has its own, empty persistent and user keyrings. Kerberos searches the keyrings that they
- * contain too, so a link to the outer one makes its tickets visible. Without keyrings, all of these calls fail, and
- * there is nothing to keep. */
+/* The ids of the two keyrings that can hold Kerberos tickets. A new user namespace gets its own, empty ones. Kerberos
+ * also searches nested keyrings, so a link from each inner keyring to the outer one keeps the tickets visible. On a
+ * kernel without keyrings, the keyctl calls below fail, and there are no tickets to keep. */
 struct keyrings {
     long persistent, user;
 };
@@ -46,8 +44,6 @@ static void link_keyrings(struct keyrings outer)
     link_keyring(outer.user, syscall(SYS_keyctl, KEYCTL_GET_KEYRING_ID, (long)KEY_SPEC_USER_KEYRING, 1L));
 }
 
-/* ---- the namespace ---- */
-
 static bool write_file(const char *path, const char *text)
 {
     int fd = open(path, O_WRONLY | O_CLOEXEC);
@@ -60,7 +56,8 @@ static bool write_file(const char *path, const char *text)
     return written;
 }
 
-/* Returns 0 or an errno. The daemon keeps the new namespace's capabilities, and the command loses them at its exec. */
+/* Enters a new user and mount namespace. Returns 0 or an errno. The daemon keeps the capabilities that it gains there,
+ * and the command loses them at its exec. */
 static int enter_namespace(void)
 {
     g_autofree char *uid_map = g_strdup_printf("%u %u 1", geteuid(), geteuid());
@@ -94,7 +91,7 @@ static const char *find_namespace_ban(void)
 }
 
 /* Returns whether a mount here could be unmounted. fusermount3 mounts without /etc/mtab, but then refuses to unmount. A
- * process with CAP_SYS_ADMIN needs no helper, and umount2() tells it that the directory is no mount point. */
+ * process with CAP_SYS_ADMIN needs no fusermount3. For such a process, umount2() does not fail with EPERM. */
 static bool could_unmount(const char *mountpoint)
 {
     return access("/etc/mtab", R_OK) == 0 || umount2(mountpoint, UMOUNT_NOFOLLOW) == 0 || errno != EPERM;
@@ -107,7 +104,7 @@ int run_gain_right_to_mount(const char *mountpoint, bool *ret_entered, char **re
         return 0;
     if (!procfs_is_mounted())
         return explain(-EPERM, ret_why, "cannot mount as an ordinary user: " PROCFS_IS_MISSING "; " WITHOUT_FUSE);
-    const char *ban = find_namespace_ban(); /* This comes first, because a new namespace has its own limits. */
+    const char *ban = find_namespace_ban(); /* Look before unshare(), because a new namespace has its own limits. */
     int err = enter_namespace();
     *ret_entered = err == 0 && mount_is_possible(mountpoint);
     if (*ret_entered)

@@ -10,10 +10,10 @@
 #include "fs/base/text.h"
 #include "fs/fuse/terminal/notices.h"
 
-/* The report after the unmount lists at most this many held writes. */
+/* The report after the unmount lists at most this many held writes, which are writes that await confirmation. */
 enum { MAX_LINES = 20 };
 
-/* Set while held writes are reported. The notices delay a line as long as a full-screen program has the terminal. */
+/* Once this is set, run_say() prints through it, which delays a line while a full-screen program has the terminal. */
 static struct notices *notices;
 
 void run_say(const char *fmt, ...)
@@ -52,9 +52,8 @@ void run_greet(const struct app *a)
             a->options->name ? a->options->name : a->source.name, cluster, describe_access(a));
 }
 
-/* ---- held writes ---- */
-
-/* Prints only the first clause of the write's effect, because the user saw all of it when the write was held. */
+/* Prints that a held write was applied or has expired. It shows only the first clause of the write's effect, because
+ * the user saw all of it when the write was held. */
 static void report_held_event(enum held_event event, const struct held_write *w)
 {
     const char *text = w->review.text->str, *end = strstr(text, "; ");

@@ -1,5 +1,5 @@
 #pragma once
-/* What --run says on stderr, besides the lines of `.state/errors`. */
+/* What --run prints on stderr, besides the lines of `.state/errors`. A held write is one that awaits confirmation. */
 #include "controller/program/app.h"
 
 /* Prints one line, with its control characters escaped. */

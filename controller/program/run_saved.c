@@ -11,7 +11,7 @@
 
 #define TIME_FORMAT "%Y%m%dT%H%M%SZ"
 
-/* Returns NULL if the user has no home directory. */
+/* Returns kafkafs's directory in $XDG_STATE_HOME or ~/.local/state, or NULL if the user has neither. */
 static char *state_directory_of_user(void)
 {
     const char *state = getenv("XDG_STATE_HOME");
@@ -55,7 +55,8 @@ char *run_save(const char *source, const struct saved_kind *kind, const char *te
 {
     g_autofree char *directory = state_directory_of_user();
     char *path = directory ? save_in(directory, source, kind, text) : NULL;
-    return path ? path : save_in(g_get_tmp_dir(), source, kind, text); /* A container often has no writable home. */
+    /* Fall back to the temporary directory, because a container often has no writable home. */
+    return path ? path : save_in(g_get_tmp_dir(), source, kind, text);
 }
 
 /* The names start with the prefix and the time, so strcmp() tells which file is newer. */

@@ -40,8 +40,8 @@ static void add_connection(GString *command, const struct options *o)
     add_word(command, "-o cluster_id=", o->cluster_id);
 }
 
-/* Appends the mount's mode. -o confirm is left out, because the script would stop at a held write. A hosted cluster
- * gets -o guard instead, because the script checks for `.state/undo`, which it has only with one of the two. */
+/* Appends the mount's mode, but not -o confirm, which would stop the script at a write that needs confirmation. A
+ * hosted cluster gets -o guard, because without either option it lacks `.state/undo`, which the script checks for. */
 static void add_mode(GString *command, const struct options *o, const struct source *source)
 {
     if (o->adopt)

@@ -18,10 +18,10 @@
 
 #define STATUS_FILE "/.state/status"
 
-/* --status must end within 25 seconds. Requests fail at the limit, and the rest is for judging what has been read. */
+/* --status must end within 25 s. Requests fail after TIME_LIMIT_MS, and JUDGING_MS remains to evaluate the results. */
 enum { TIME_LIMIT_MS = 22500, JUDGING_MS = 1500, NO_VERDICT = -1 };
 
-/* Whoever prints the verdict holds the lock, so that there is only one. */
+/* The main thread and exit_when_late() hold this lock while they print a result, so that only one is printed. */
 static pthread_mutex_t printing = PTHREAD_MUTEX_INITIALIZER;
 static int printed_verdict = NO_VERDICT;
 
@@ -34,13 +34,13 @@ int fail_status(const char *why)
 {
     g_autoptr(GString) line = g_string_new("UNKNOWN: ");
     append_ascii(line, why);
-    if (!isatty(STDOUT_FILENO)) /* A monitor shows only stdout. */
+    if (!isatty(STDOUT_FILENO)) /* Print the reason on stdout too, because a monitoring system shows only that. */
         puts(line->str);
     daemon_fail(why);
     return VERDICT_UNKNOWN;
 }
 
-/* Nothing is printed, because the status says what could not be read, and cron would mail each line on stderr. */
+/* Hides each line of `.state/errors`. The status says what could not be read, and cron would mail stderr's lines. */
 static bool suppress_error(struct app *a, int err, const char *subject, const char *line)
 {
     return false;
@@ -71,8 +71,8 @@ static int read_from_source(struct app *a, char **ret_why)
 {
     struct status *s = a->ctx;
     int rc = app_open(a, ret_why);
-    /* An unreachable cluster gets a verdict, but a mistake in the user's files does not. The client exists once those
-     * files have been read, and `a->cluster` once the source has been. */
+    /* If a live cluster is unreachable, show a status screen that says so. A mistake in the user's files is an error
+     * instead. `a->client` is set once those files have been read, and `a->cluster` once the source has opened. */
     bool is_of_cluster = rc < 0 && rc != -EINVAL && a->source.kind.live && a->client && !a->cluster;
     if (is_of_cluster && time_limit_has_passed() && client_has_reached_a_broker(a->client))
         return rc;

@@ -11,7 +11,7 @@ const char *__wrap_X509_get_default_cert_file(void)
     static const char *const bundles[] = {
             "/etc/ssl/certs/ca-certificates.crt",                /* Debian, Ubuntu, Alpine */
             "/etc/pki/tls/certs/ca-bundle.crt",                  /* RHEL, Amazon Linux */
-            "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem", /* the same, without the links for old programs */
+            "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem", /* RHEL and Amazon Linux without the link above */
             "/etc/ssl/ca-bundle.pem",                            /* SUSE */
             "/etc/ssl/cert.pem",                                 /* Alpine */
     };

@@ -1,6 +1,6 @@
-/* If /etc/mtab is a link, there is no table to update. libfuse 3.17 runs /bin/mount and /bin/umount for root all the
- * same, with options that only those of util-linux have, so it could not mount on a system with busybox. It leaves a
- * missing /etc/mtab alone, so this reports the link as missing. */
+/* Makes lstat() report /etc/mtab as missing if it is a link, so that libfuse does not try to update it. A link needs no
+ * update, but libfuse 3.17 would still run /bin/mount and /bin/umount for root, with options that only util-linux has.
+ * The mount would then fail on a system with busybox. */
 #include <errno.h>
 #include <string.h>
 #include <sys/stat.h>

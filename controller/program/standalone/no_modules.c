@@ -8,19 +8,19 @@ void *__wrap_dlopen(const char *file, int mode);
 void *__wrap___libc_dlopen_mode(const char *file, int mode);
 const char *__wrap_g_strerror(int err);
 
-/* Kerberos and OpenSSL load their plugins with this. They go on without one that is missing. */
+/* Makes every dlopen() fail. Kerberos and OpenSSL load their plugins with it, and go on without a missing one. */
 void *__wrap_dlopen(const char *file, int mode)
 {
     return NULL;
 }
 
-/* glibc loads its modules for name services and character sets with this. */
+/* Keeps glibc from loading its modules for name services and character sets. */
 void *__wrap___libc_dlopen_mode(const char *file, int mode)
 {
     return NULL;
 }
 
-/* GLib would convert the text from $CHARSET, and return NULL without that module. The text is ASCII anyway. */
+/* Returns the ASCII text as it is. GLib would convert it from $CHARSET, and return NULL without glibc's module. */
 const char *__wrap_g_strerror(int err)
 {
     return strerror(err);
@@ -28,11 +28,11 @@ const char *__wrap_g_strerror(int err)
 
 __attribute__((constructor)) static void ignore_module_settings(void)
 {
-    /* glibc contains these two services. The machine's nsswitch.conf may list only modules, such as `resolve`. */
+    /* Use only glibc's built-in services. The machine's nsswitch.conf may list only modules, such as `resolve`. */
     __nss_configure_lookup("hosts", "files dns");
     __nss_configure_lookup("passwd", "files");
     __nss_configure_lookup("group", "files");
     __nss_configure_lookup("services", "files");
-    /* The machine's openssl.cnf is written for another version, and may allow only providers that are modules. */
+    /* Skip the machine's openssl.cnf, which is for another version, and may allow only providers that are modules. */
     OPENSSL_init_crypto(OPENSSL_INIT_NO_LOAD_CONFIG, NULL);
 }

@@ -12,7 +12,7 @@
 OSSL_PROVIDER *__real_OSSL_PROVIDER_try_load(OSSL_LIB_CTX *context, const char *name, int retain_fallbacks);
 OSSL_PROVIDER *__wrap_OSSL_PROVIDER_try_load(OSSL_LIB_CTX *context, const char *name, int retain_fallbacks);
 
-/* PBES1 (RFC 8018, 6.1). For a key and an IV that fit into one digest, EVP_BytesToKey() is its PBKDF1. */
+/* Sets up the cipher for PBES1 (RFC 8018, 6.1). EVP_BytesToKey() is PBKDF1 if the key and IV fit into one digest. */
 static int begin_pbes1(EVP_CIPHER_CTX *context, const char *password, int len, ASN1_TYPE *encoded,
         const EVP_CIPHER *cipher, const EVP_MD *digest, int encrypts)
 {

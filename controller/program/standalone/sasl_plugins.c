@@ -23,7 +23,7 @@ int __wrap__sasl_done_with_plugins(void)
     return SASL_OK;
 }
 
-/* Only SASL's server code calls these two. It is linked but never runs, and would bring the loader back. */
+/* These two stubs keep the loader from being linked in. Their only caller is SASL's server code, which never runs. */
 int __wrap__sasl_get_plugin(const char *file, const sasl_callback_t *verify, void **ret_library)
 {
     return SASL_FAIL;
