@@ -120,7 +120,8 @@ static void add_topic(const struct preview *p, struct difference *d)
             .config = config,
             .scope = d->wanted->config ? SCOPE_DOCUMENT : SCOPE_KEYS,
             .partitions = d->wanted->counts.partitions};
-    if (!d->old || d->old->counts.other_factor == 0) /* Mixed factors are left to the user to fix. */
+    /* If the partitions now differ in their replication factor, none is requested. The user must fix that by hand. */
+    if (!d->old || d->old->counts.other_factor == 0)
         topic.replication_factor = d->wanted->counts.replication_factor;
     if (d->wanted->config)
         g_hash_table_foreach(d->wanted->config, add_edit, config);

@@ -307,7 +307,8 @@ static void warn_of_missing_topic(const struct admin *a, const struct entity_upd
         missing_topic_warn(a, u->entity.name, "configuration", plan);
 }
 
-/* Warns if the placeholder of a hidden secret is written as a value. For a plugin's key, no check refuses that. */
+/* Warns if the placeholder of a hidden secret is written as a value. Earlier checks refuse that for Kafka's own
+ * secrets, but not for a key that a plugin defines. */
 static void warn_of_placeholders(const struct entity_update *u, struct plan *plan)
 {
     g_autoptr(GPtrArray) keys = config_changed_keys(u->before, u->after);

@@ -61,7 +61,8 @@ static void warn_of_readers(const struct admin *a, void *state, struct plan *pla
 
 enum compaction { NOT_COMPACTED, MAY_BE_COMPACTED, COMPACTED };
 
-/* Returns whether the topic is compacted. It also initializes `u`, and adds the topic if the review needs its usage. */
+/* Returns the topic's compaction, which is MAY_BE_COMPACTED if its config cannot be read. It also initializes `u`, the
+ * topics whose messages and groups the review reads, and adds this topic if the review needs those. */
 static enum compaction init_usage(const struct admin *a, const char *topic, struct usage *u)
 {
     const struct review *r = a->write->review;

@@ -214,7 +214,8 @@ static int32_t replication_factor(const struct admin *a, const struct create_top
     return (int32_t)factor;
 }
 
-/* Returns the new topic's assignment. A znode that mkdir has made keeps its topic id, which the controller knows. */
+/* Returns the new topic's assignment. If an earlier mkdir has made the topic's znode, its topic id is reused, because
+ * the controller already knows the topic by it. */
 static struct bytes *place_replicas(const struct admin *a, const struct create_topic *op, struct plan *plan)
 {
     g_autoptr(TopicAssignment) t = topic_assignment_new(), bare = topic_assignment_read(a->mirror, op->name, NULL);

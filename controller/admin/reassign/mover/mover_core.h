@@ -85,7 +85,7 @@ struct config_writer {
     struct mover *mover;
     int64_t deadline_ms;
     bool logs_failures;
-    bool stops_at_deadline; /* Also stop committing znodes at the deadline. Requests time out by themselves. */
+    bool stops_at_deadline; /* Start no further batch after `deadline_ms`, since a znode commit has no timeout. */
     int err;                /* The first errno. A broker that is down is ignored, or it could never be drained. */
     char *why;              /* The reason for `err`, which names the config. The caller frees it. */
 };
