@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <fnmatch.h>
-#include <glib.h>
 #include <string.h>
 #include "fs/tree/path.h"
 

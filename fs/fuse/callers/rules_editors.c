@@ -197,14 +197,11 @@ static bool writes_back(const struct operation *op, const struct history_entry *
 void note_write_for_editors(struct history *h, struct operation *op, enum outcome outcome)
 {
     struct history_entry *e = history_find(h, op, OPERATION_WRITE, op->file.path);
-    if (outcome == OUTCOME_DONE) {
-        if (e) {
-            e->outcome = OUTCOME_DONE;
-            e->bars_removal = e->is_lasting = false;
-        }
-        return;
+    if (e && outcome == OUTCOME_DONE) {
+        e->outcome = OUTCOME_DONE;
+        e->bars_removal = e->is_lasting = false;
     }
-    if (op->handle == 0 && outcome == OUTCOME_VOID)
+    if (outcome == OUTCOME_DONE || (op->handle == 0 && outcome == OUTCOME_VOID))
         return;
     bool is_first = !e || e->outcome == OUTCOME_DONE;
     if (e && history_age_ms(h, e) > HISTORY_RECENT_MS)

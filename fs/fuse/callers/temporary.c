@@ -1,7 +1,5 @@
 #include "fs/fuse/callers/temporary.h"
 
-#include <errno.h>
-#include <string.h>
 #include "fs/fuse/edit.h"
 #include "fs/fuse/notify.h"
 #include "fs/tree/path.h"
