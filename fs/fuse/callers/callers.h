@@ -22,7 +22,7 @@ struct operation callers_describe_handle(
 struct ruling callers_judge(struct mount *m, struct operation *op);
 /* Logs why a lookup fails, if its caller was about to remove the path. */
 void callers_note_failed_lookup(fuse_req_t req, int err, const char *path, const char *why);
-/* See rules_removal(). */
+/* Returns OUTCOME_DONE for REMOVAL_DONE, OUTCOME_REOPENED for REMOVAL_REOPENED, and otherwise OUTCOME_VOID. */
 enum outcome callers_removal(struct mount *m, struct operation *op);
 
 struct history *callers_lock(struct mount *m);

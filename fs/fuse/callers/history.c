@@ -193,7 +193,7 @@ int64_t history_age_ms(const struct history *h, const struct history_entry *e)
 
 static bool has_expired(const struct history *h, const struct history_entry *e)
 {
-    bool lasts = e->is_lasting && is_identified(e->process);
+    bool lasts = (e->is_lasting || e->state == REMOVAL_KEPT) && is_identified(e->process);
     return !lasts && history_age_ms(h, e) > HISTORY_RECENT_MS;
 }
 
@@ -261,10 +261,11 @@ GPtrArray *history_paths(struct history *h, struct operation *op, enum operation
     return paths;
 }
 
-void history_set_kept(struct history *h, struct history_entry *e, bool is_kept)
+void history_note_removal(struct history *h, struct history_entry *e, enum removal_event event)
 {
-    h->kept = h->kept - e->is_kept + is_kept;
-    e->is_kept = is_kept;
+    h->kept -= e->state == REMOVAL_KEPT;
+    e->state = removal_next[e->state][event];
+    h->kept += e->state == REMOVAL_KEPT;
 }
 
 unsigned history_count_kept(const struct history *h)

@@ -3,7 +3,7 @@
  * What each process has done lately. For each type of operation and each path, it has the latest one that a rule may
  * need. An entry ends:
  *
- *   - after HISTORY_RECENT_MS, unless it is lasting;
+ *   - after HISTORY_RECENT_MS, unless it is lasting or REMOVAL_KEPT;
  *   - with its process;
  *   - with its topic, and when a topic of that name is created;
  *   - when the history is full, oldest first.
@@ -16,6 +16,7 @@
  */
 #include "fs/fuse/callers/operation.h"
 #include "fs/fuse/callers/programs.h"
+#include "fs/fuse/callers/removal.h"
 
 enum { HISTORY_RECENT_MS = 5000, HISTORY_MAX_ENTRIES = 100000, HISTORY_MAX_BYTES = 128 << 20 };
 
@@ -25,27 +26,25 @@ enum outcome {
     OUTCOME_HELD,     /* The policy keeps the request. For a write, a person may also have declined it. */
     OUTCOME_STALE,    /* It was refused, because another client had changed the file. */
     OUTCOME_CONSUMED, /* The cluster has acted on the new znode, and has removed it. */
-    OUTCOME_RESTORED, /* The removal was undone. */
-    OUTCOME_REOPENED, /* After that, the process has begun another attempt to replace the file. */
+    OUTCOME_REOPENED, /* Only callers_removal() returns this, for REMOVAL_REOPENED. */
 };
 
 struct history_entry {
     enum operation_type type;
     char *path;
-    enum outcome outcome;
+    enum outcome outcome; /* of a write or a creation */
     bool is_lasting;
     struct bytes *value; /* what the file had; see history_set_value() */
     uint64_t ino, handle;
-    bool seems_removed; /* of an unlink: the process was told that the file is gone, but it exists */
-    bool bars_removal;  /* of a write */
-    pid_t thread;       /* With OUTCOME_RESTORED, this thread has failed after so many changes of its process. */
-    uint64_t changes;
-    uint64_t topic; /* history_add() sets the present one. */
+    bool bars_removal; /* of a write */
+    pid_t thread;      /* of a restored removal: the thread that has failed */
+    uint64_t changes;  /* the number of changes that its process had made by then */
+    uint64_t topic;    /* history_add() sets the present one. */
 
     /* ---- set by history.c ---- */
     struct process_history *process;
-    int64_t at_ms; /* on the clock of the process */
-    bool is_kept;
+    int64_t at_ms;            /* on the clock of the process */
+    enum removal_state state; /* of an unlink */
     GList link;
 };
 
@@ -114,6 +113,6 @@ int64_t history_age_ms(const struct history *h, const struct history_entry *e);
 /* Returns the sorted paths of the caller's entries of this type, to be freed. */
 GPtrArray *history_paths(struct history *h, struct operation *op, enum operation_type type);
 
-/* Marks a removal that has left its file in place. The count includes marked entries that have ended. */
-void history_set_kept(struct history *h, struct history_entry *e, bool is_kept);
-unsigned history_count_kept(const struct history *h);
+/* Takes the entry of an unlink to its next state. No other function changes that state. */
+void history_note_removal(struct history *h, struct history_entry *e, enum removal_event event);
+unsigned history_count_kept(const struct history *h); /* the entries that have REMOVAL_KEPT, or have ended with it */

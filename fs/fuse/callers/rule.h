@@ -13,7 +13,7 @@ void note_write_for_editors(struct history *h, struct operation *op, enum outcom
 /* rules_removals.c */
 rule_function rule_tidying_by_git, rule_recursive_removal, rule_named_directory, rule_recursion_in_state;
 /* rules_replacements.c */
-rule_function rule_checkout, rule_new_file, rule_failed_replacement, rule_hard_link, rule_cleanup;
+rule_function rule_checkout, rule_removed_name, rule_new_file, rule_failed_replacement, rule_hard_link, rule_cleanup;
 void note_change_for_replacements(struct history *h, struct operation *op, enum outcome outcome);
 /* rules_reasons.c */
 rule_function rule_failed_removal, rule_failed_creation, rule_marker_on_the_way;

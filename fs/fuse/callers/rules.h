@@ -36,8 +36,8 @@ struct ruling rules_judge(struct history *h, struct operation *op);
 /* Adds a finished change to the history. */
 void rules_note(struct history *h, struct operation *op, enum outcome outcome);
 
-/* Returns what has become of the caller's removal of the file, and OUTCOME_VOID if there was none. */
-enum outcome rules_removal(struct history *h, struct operation *op);
+/* Returns what has become of the caller's removal of the file, and REMOVAL_NONE if there was no recent one. */
+enum removal_state rules_removal(struct history *h, struct operation *op);
 
 struct removed_file {
     struct bytes *value; /* a reference; NULL if the removal is held */

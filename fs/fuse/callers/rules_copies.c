@@ -72,7 +72,7 @@ void rule_extracted_file(struct history *h, struct operation *op, struct ruling 
         thread->refused_ino = 0;
         r->is_copy |= was_refused && op->file.type == OPERAND_ZNODE;
     } else if (was_refused) {
-        history_add(h, op, OPERATION_UNLINK, op->file.path)->seems_removed = true;
+        history_note_removal(h, history_add(h, op, OPERATION_UNLINK, op->file.path), ON_PRETENDED);
         r->type = RULING_PRETEND_DONE;
     }
 }

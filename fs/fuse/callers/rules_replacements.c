@@ -5,8 +5,6 @@
 #include "fs/fuse/callers/rule.h"
 #include "fs/tree/path.h"
 
-enum { CLEANUP_MS = 1000 };
-
 /* A shell removes no file itself. So among callers that cannot be identified, it is known not to be the remover. */
 static struct history_entry *removal_of(struct history *h, struct operation *op, const char *path)
 {
@@ -19,33 +17,7 @@ static struct history_entry *recent_removal_of(struct history *h, struct operati
     return removal && history_age_ms(h, removal) <= HISTORY_RECENT_MS ? removal : NULL;
 }
 
-/* Returns a reference, or NULL. */
-static struct bytes *present_value(const struct operation *op)
-{
-    struct bytes *value = NULL;
-    mirror_get(op->mount->mirror, op->file.path, &value, NULL);
-    return value;
-}
-
 /* ---- following changes ---- */
-
-static void set_outcome(struct history *h, struct history_entry *removal, enum outcome outcome)
-{
-    removal->outcome = outcome;
-    removal->seems_removed = removal->is_lasting = false;
-    history_set_kept(h, removal, false);
-}
-
-/* Another process's restoration stays in the history, so that its cleanup does not remove the new value. */
-static void end_removals(struct history *h, struct operation *op)
-{
-    struct history_entry *latest = history_latest(h, OPERATION_UNLINK, op->file.path);
-    struct history_entry *own = removal_of(h, op, op->file.path);
-    if (latest && latest->outcome != OUTCOME_RESTORED && latest->outcome != OUTCOME_REOPENED)
-        set_outcome(h, latest, OUTCOME_VOID);
-    if (own)
-        set_outcome(h, own, OUTCOME_VOID);
-}
 
 void note_change_for_replacements(struct history *h, struct operation *op, enum outcome outcome)
 {
@@ -53,20 +25,28 @@ void note_change_for_replacements(struct history *h, struct operation *op, enum 
     if (p)
         history_thread(h, op)->last_change = ++p->changes;
     bool is_written = outcome == OUTCOME_DONE && (op->type == OPERATION_WRITE || op->type == OPERATION_CREATE);
-    if (is_written || op->type == OPERATION_UNLINK)
-        end_removals(h, op);
-    if (op->type != OPERATION_UNLINK)
+    if (!is_written && op->type != OPERATION_UNLINK)
         return;
-    struct history_entry *e = history_add(h, op, OPERATION_UNLINK, op->file.path);
-    e->outcome = outcome == OUTCOME_DONE && !op->old_value ? OUTCOME_VOID : outcome;
-    e->seems_removed = op->was_skipped;
-    history_set_value(h, e, op->old_value);
+    struct history_entry *latest = history_latest(h, OPERATION_UNLINK, op->file.path);
+    if (latest) /* Another process's restoration keeps its state, so that its cleanup does not remove the new value. */
+        history_note_removal(h, latest, ON_ANY_CHANGE);
+    struct history_entry *own =
+            is_written ? removal_of(h, op, op->file.path) : history_add(h, op, OPERATION_UNLINK, op->file.path);
+    if (own)
+        history_note_removal(h, own, ON_OWN_CHANGE);
+    if (is_written)
+        return;
+    history_set_value(h, own, op->old_value);
+    if (outcome == OUTCOME_HELD || (outcome == OUTCOME_DONE && op->old_value))
+        history_note_removal(h, own, outcome == OUTCOME_HELD ? ON_HELD : ON_REMOVED);
+    if (op->was_skipped)
+        history_note_removal(h, own, ON_PRETENDED);
 }
 
-enum outcome rules_removal(struct history *h, struct operation *op)
+enum removal_state rules_removal(struct history *h, struct operation *op)
 {
     const struct history_entry *removal = recent_removal_of(h, op, op->file.path);
-    return removal ? removal->outcome : OUTCOME_VOID;
+    return removal ? removal->state : REMOVAL_NONE;
 }
 
 /* ---- between the removal and the write ---- */
@@ -82,25 +62,26 @@ static bool expects_no_file(const struct operation *op, const struct history_ent
 {
     if (!removal || op->file.is_directory)
         return false;
-    if (removal->outcome == OUTCOME_DONE)
+    if (removal->state == REMOVAL_DONE)
         return !op->file.exists || op->mount->is_polled;
-    if (!removal->seems_removed || removal->outcome != OUTCOME_RESTORED)
-        return removal->seems_removed;
-    g_autoptr(Bytes) value = present_value(op); /* If somebody has written the file since, it is a new one. */
-    return bytes_equal(value, removal->value);
+    if (removal->state != REMOVAL_RESTORED_HIDDEN && removal->state != REMOVAL_KEPT)
+        return removal->state == REMOVAL_PRETENDED || removal->state == REMOVAL_HELD_PRETENDED;
+    g_autoptr(Bytes) value = NULL;
+    mirror_get(op->mount->mirror, op->file.path, &value, NULL);
+    return bytes_equal(value, removal->value); /* If somebody has written the file since, it is a new one. */
 }
 
-static void judge_lookup(struct history *h, struct operation *op, struct ruling *r)
+/* The kernel refuses an exclusive creation by itself if it finds the name. So the remover's lookup must miss it. */
+void rule_removed_name(struct history *h, struct operation *op, struct ruling *r)
 {
     if (!op->file.exists) { /* A restored file must be visible as soon as the failed write returns. */
         const struct history_entry *latest = history_latest(h, OPERATION_UNLINK, op->file.path);
-        if (latest && latest->outcome != OUTCOME_VOID)
+        if (latest && latest->state != REMOVAL_NONE && latest->state != REMOVAL_PRETENDED)
             r->type = RULING_PRETEND_ABSENT;
         return;
     }
     if (!expects_no_file(op, removal_of(h, op, op->file.path)) || operation_process(op) == 0)
         return;
-    /* The kernel refuses an exclusive creation by itself if it finds the name. */
     enum system_call call = operation_syscall(op);
     bool may_create = call == SYSCALL_UNKNOWN && recent_removal_of(h, op, op->file.path);
     if (call == SYSCALL_CREATE_EXCLUSIVE || call == SYSCALL_LINK || may_create)
@@ -115,31 +96,21 @@ static bool creates_again(struct history *h, struct operation *op)
     return recent_removal_of(h, op, op->file.path) && (op->type == OPERATION_CREATE || operation_may_create(op));
 }
 
-static void begin_next_attempt(struct history *h, struct operation *op, struct history_entry *removal, struct ruling *r)
-{
-    r->flags = (op->flags & ~O_EXCL) | O_TRUNC;
-    if (op->flags & O_APPEND) /* Appended lines change the stored value, whatever the other flags are. */
-        r->type = RULING_REMOVE_FIRST;
-    set_outcome(h, removal, OUTCOME_REOPENED);
-    history_renew(h, removal);
-}
-
 /* A process that has removed a file can create it as new, even if the tree has it. */
 void rule_new_file(struct history *h, struct operation *op, struct ruling *r)
 {
-    if (op->type == OPERATION_LOOKUP) {
-        judge_lookup(h, op, r);
-        return;
-    }
     struct history_entry *removal = removal_of(h, op, op->file.path);
     if (!expects_no_file(op, removal))
         return;
-    if (removal->outcome == OUTCOME_RESTORED && creates_again(h, op)) {
-        begin_next_attempt(h, op, removal, r);
-    } else if (op->flags & O_EXCL) {
-        r->flags = (op->flags & ~O_EXCL) | O_TRUNC;
-        removal->seems_removed = false;
-    }
+    bool is_next_attempt = removal_next[removal->state][ON_CREATED] == REMOVAL_REOPENED && creates_again(h, op);
+    if (!is_next_attempt && !(op->flags & O_EXCL))
+        return;
+    r->flags = (op->flags & ~O_EXCL) | O_TRUNC;
+    history_note_removal(h, removal, ON_CREATED);
+    if (is_next_attempt)
+        history_renew(h, removal);
+    if (is_next_attempt && (op->flags & O_APPEND)) /* Appended lines change the stored value, even with O_TRUNC. */
+        r->type = RULING_REMOVE_FIRST;
 }
 
 /* ---- after a failure ---- */
@@ -175,26 +146,21 @@ void rule_failed_replacement(struct history *h, struct operation *op, struct rul
 /* The kernel refuses a link from another filesystem by itself, so its lookup is the only request. */
 void rule_hard_link(struct history *h, struct operation *op, struct ruling *r)
 {
-    if (rules_removal(h, op) == OUTCOME_DONE && operation_syscall(op) == SYSCALL_LINK)
+    if (rules_removal(h, op) == REMOVAL_DONE && operation_syscall(op) == SYSCALL_LINK)
         r->type = RULING_RESTORE;
 }
 
 bool rules_take_removal(struct history *h, struct operation *op, const char *path, struct removed_file *ret)
 {
     struct history_entry *removal = recent_removal_of(h, op, path);
-    if (!removal)
-        return false;
-    bool is_due = removal->outcome == OUTCOME_DONE || removal->outcome == OUTCOME_HELD;
+    enum removal_state state = removal ? removal->state : REMOVAL_NONE;
+    bool is_due = state == REMOVAL_DONE || state == REMOVAL_HELD || state == REMOVAL_HELD_PRETENDED;
     /* A second attempt has nothing to undo, but can be followed by a cleanup like the first. */
-    if (!is_due && removal->outcome != OUTCOME_REOPENED && !removal->is_kept)
+    if (!is_due && state != REMOVAL_REOPENED && state != REMOVAL_KEPT)
         return false;
-    *ret = (struct removed_file){.topic = removal->topic};
-    if (removal->outcome == OUTCOME_DONE) {
-        ret->value = bytes_ref(removal->value);
-        /* A program that could not make a link may copy the file instead. */
-        removal->seems_removed = op->type != OPERATION_WRITE && operation_process(op) != 0;
-    }
-    removal->outcome = OUTCOME_RESTORED;
+    *ret = (struct removed_file){state == REMOVAL_DONE ? bytes_ref(removal->value) : NULL, removal->topic};
+    bool may_copy_instead = op->type == OPERATION_FAILED_CREATE && operation_process(op) != 0;
+    history_note_removal(h, removal, may_copy_instead ? ON_FAILED_CREATE : ON_FAILED_WRITE);
     removal->thread = op->thread;
     removal->changes = removal->process->changes;
     history_renew(h, removal);
@@ -212,9 +178,10 @@ static bool is_next_change(struct history *h, struct operation *op, const struct
 /* Many libraries remove their output after a failed copy, which would be the restored file. */
 void rule_cleanup(struct history *h, struct operation *op, struct ruling *r)
 {
+    enum { CLEANUP_MS = 1000 };
     struct history_entry *removal = removal_of(h, op, op->file.path);
-    if (!removal || removal->outcome != OUTCOME_RESTORED || history_age_ms(h, removal) > CLEANUP_MS ||
-            !is_next_change(h, op, removal))
+    bool is_restored = removal && removal_next[removal->state][ON_PRETENDED] == REMOVAL_KEPT;
+    if (!is_restored || history_age_ms(h, removal) > CLEANUP_MS || !is_next_change(h, op, removal))
         return;
     if (operation_process(op) == 0) {
         r->reason = g_strdup("the file that was just restored is being removed again; outside the daemon's PID "
@@ -224,9 +191,9 @@ void rule_cleanup(struct history *h, struct operation *op, struct ruling *r)
     r->type = RULING_PRETEND_DONE;
     r->reason = g_strdup("the file stays: it was not removed, because this program has just failed to replace it; to "
                          "remove it, use a separate rm");
-    g_autoptr(Bytes) value = present_value(op);
-    if (!removal->is_kept)
+    g_autoptr(Bytes) value = NULL;
+    mirror_get(op->mount->mirror, op->file.path, &value, NULL);
+    if (removal->state != REMOVAL_KEPT)
         history_set_value(h, removal, value);
-    removal->seems_removed = removal->is_lasting = true;
-    history_set_kept(h, removal, true);
+    history_note_removal(h, removal, ON_PRETENDED);
 }

@@ -223,6 +223,62 @@ static void play_row(void **state)
         play_step(&row->steps[i], i + 1, arguments);
 }
 
+/* ---- the states of a removal ---- */
+
+#define GOES(from, event, to) {REMOVAL_##from, ON_##event, REMOVAL_##to}
+
+/* Besides these, only the three events that need no earlier state may change a state. */
+static const struct {
+    enum removal_state from;
+    enum removal_event event;
+    enum removal_state to;
+} transitions[] = {GOES(DONE, ANY_CHANGE, NONE), GOES(HELD, ANY_CHANGE, NONE), GOES(PRETENDED, ANY_CHANGE, NONE),
+        GOES(HELD_PRETENDED, ANY_CHANGE, NONE),
+
+        GOES(NONE, PRETENDED, PRETENDED), GOES(HELD, PRETENDED, HELD_PRETENDED), GOES(RESTORED, PRETENDED, KEPT),
+        GOES(RESTORED_HIDDEN, PRETENDED, KEPT),
+
+        GOES(PRETENDED, CREATED, NONE), GOES(HELD_PRETENDED, CREATED, HELD), GOES(RESTORED_HIDDEN, CREATED, REOPENED),
+        GOES(KEPT, CREATED, REOPENED),
+
+        GOES(DONE, FAILED_WRITE, RESTORED), GOES(HELD, FAILED_WRITE, RESTORED), GOES(REOPENED, FAILED_WRITE, RESTORED),
+        GOES(HELD_PRETENDED, FAILED_WRITE, RESTORED_HIDDEN),
+
+        GOES(DONE, FAILED_CREATE, RESTORED_HIDDEN), GOES(HELD, FAILED_CREATE, RESTORED),
+        GOES(REOPENED, FAILED_CREATE, RESTORED), GOES(HELD_PRETENDED, FAILED_CREATE, RESTORED_HIDDEN)};
+
+static void a_removal_makes_only_the_listed_transitions(void **state)
+{
+    for (enum removal_state from = 0; from < G_N_ELEMENTS(removal_next); from++) {
+        enum removal_state expected[G_N_ELEMENTS(removal_next[0])];
+        for (size_t event = 0; event < G_N_ELEMENTS(expected); event++)
+            expected[event] = from;
+        expected[ON_REMOVED] = REMOVAL_DONE;
+        expected[ON_HELD] = REMOVAL_HELD;
+        expected[ON_OWN_CHANGE] = REMOVAL_NONE;
+        for (size_t i = 0; i < G_N_ELEMENTS(transitions); i++)
+            if (transitions[i].from == from)
+                expected[transitions[i].event] = transitions[i].to;
+        assert_memory_equal(removal_next[from], expected, sizeof expected);
+    }
+}
+
+static void a_kept_file_counts_and_lasts_until_it_is_created_again(void **state)
+{
+    struct operation op = {.facts.process = 100};
+    struct history_entry *removal = history_add(history, &op, OPERATION_UNLINK, T);
+    history_note_removal(history, removal, ON_REMOVED);
+    history_note_removal(history, removal, ON_FAILED_WRITE);
+    history_note_removal(history, removal, ON_PRETENDED);
+    history_note_removal(history, removal, ON_PRETENDED);
+    assert_int_equal(history_count_kept(history), 1);
+    pass_time(HISTORY_RECENT_MS + 1);
+    assert_ptr_equal(history_find(history, &op, OPERATION_UNLINK, T), removal);
+    history_note_removal(history, removal, ON_CREATED);
+    assert_int_equal(history_count_kept(history), 0);
+    assert_null(history_find(history, &op, OPERATION_UNLINK, T));
+}
+
 /* ---- limits ---- */
 
 /* Adds lasting entries with this value, and returns how many of them stay. */
@@ -252,9 +308,10 @@ static void the_history_is_bounded_and_ends_with_its_processes(void **state)
 
 int main(void)
 {
-    struct CMUnitTest tests[1 + G_N_ELEMENTS(rows)] = {
+    struct CMUnitTest tests[3 + G_N_ELEMENTS(rows)] = {cmocka_unit_test(a_removal_makes_only_the_listed_transitions),
+            cmocka_unit_test_setup_teardown(a_kept_file_counts_and_lasts_until_it_is_created_again, setup, teardown),
             cmocka_unit_test_setup_teardown(the_history_is_bounded_and_ends_with_its_processes, setup, teardown)};
     for (size_t i = 0; i < G_N_ELEMENTS(rows); i++)
-        tests[1 + i] = (struct CMUnitTest){rows[i].name, play_row, setup, teardown, (void *)&rows[i]};
+        tests[3 + i] = (struct CMUnitTest){rows[i].name, play_row, setup, teardown, (void *)&rows[i]};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
