@@ -172,7 +172,7 @@ static bool ask_rules(struct edit *e)
     } else if (r.type == RULING_PRETEND_DONE) {
         e->plan.type = PLAN_NOTHING;
     } else if (!e->value || e->value->len > 0) { /* With the file back, an empty value would pass as no change. */
-        e->request.is_provisional = callers_removal(e->mount, &op) == OUTCOME_DONE;
+        e->request.is_provisional = callers_removal(e->mount, &op) == REMOVAL_DONE;
     }
     return r.type != RULING_GO_ON;
 }

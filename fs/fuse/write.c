@@ -187,8 +187,8 @@ static bool replaces_removed_file(struct mount *m, const struct handle *h)
 {
     g_autofree char *path = inode_path(m->inodes, h->inode);
     struct operation op = callers_describe_handle(m, h, OPERATION_CLOSE, path);
-    enum outcome removal = callers_removal(m, &op);
-    return removal == OUTCOME_DONE || removal == OUTCOME_REOPENED;
+    enum removal_state removal = callers_removal(m, &op);
+    return removal == REMOVAL_DONE || removal == REMOVAL_REOPENED;
 }
 
 /* A program that has removed the old file must learn at its close that the new one is no value: mv would otherwise

@@ -132,11 +132,9 @@ void callers_note_failed_lookup(fuse_req_t req, int err, const char *path, const
     callers_judge(mount_of(req), &op);
 }
 
-enum outcome callers_removal(struct mount *m, struct operation *op)
+enum removal_state callers_removal(struct mount *m, struct operation *op)
 {
     enum removal_state state = rules_removal(callers_lock(m), op);
     callers_unlock(m, op);
-    if (state == REMOVAL_DONE)
-        return OUTCOME_DONE;
-    return state == REMOVAL_REOPENED ? OUTCOME_REOPENED : OUTCOME_VOID;
+    return state;
 }

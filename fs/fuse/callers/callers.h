@@ -22,8 +22,8 @@ struct operation callers_describe_handle(
 struct ruling callers_judge(struct mount *m, struct operation *op);
 /* Logs why a lookup fails, if its caller was about to remove the path. */
 void callers_note_failed_lookup(fuse_req_t req, int err, const char *path, const char *why);
-/* Returns OUTCOME_DONE for REMOVAL_DONE, OUTCOME_REOPENED for REMOVAL_REOPENED, and otherwise OUTCOME_VOID. */
-enum outcome callers_removal(struct mount *m, struct operation *op);
+/* See rules_removal(). */
+enum removal_state callers_removal(struct mount *m, struct operation *op);
 
 struct history *callers_lock(struct mount *m);
 /* Also frees the facts that were read for the operation, which may be NULL. */

@@ -26,7 +26,6 @@ enum outcome {
     OUTCOME_HELD,     /* The policy keeps the request. For a write, a person may also have declined it. */
     OUTCOME_STALE,    /* It was refused, because another client had changed the file. */
     OUTCOME_CONSUMED, /* The cluster has acted on the new znode, and has removed it. */
-    OUTCOME_REOPENED, /* Only callers_removal() returns this, for REMOVAL_REOPENED. */
 };
 
 struct history_entry {

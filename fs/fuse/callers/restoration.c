@@ -17,6 +17,14 @@ static void note_failure(struct edit *e, const char *path, const struct bytes *v
     e->restoration.failed++;
 }
 
+static bool take_removal(struct edit *e, const char *path, struct removed_file *ret)
+{
+    struct operation op = callers_describe_edit(e);
+    bool is_due = rules_take_removal(callers_lock(e->mount), &op, path, ret);
+    callers_unlock(e->mount, &op);
+    return is_due;
+}
+
 const char *restoration_next(struct edit *e, bool only_target, struct removed_file *ret)
 {
     struct restoration *r = &e->restoration;
@@ -31,9 +39,7 @@ const char *restoration_next(struct edit *e, bool only_target, struct removed_fi
     guint end = only_target ? 1 : r->paths->len;
     while (r->next < end) {
         const char *path = r->paths->pdata[r->next++];
-        bool is_due = rules_take_removal(callers_lock(e->mount), &op, path, ret);
-        callers_unlock(e->mount, &op);
-        if (!is_due)
+        if (!take_removal(e, path, ret))
             continue;
         if (!r->has_timed_out || !ret->value)
             return path;

@@ -2,6 +2,9 @@
 /*
  * Undoes the removals of a process whose replacement has failed (RULING_RESTORE). The failed edit waits while each file
  * gets its old value back through an edit of its own, and then its reason tells what was restored.
+ *
+ * No list of the programs that remove a file before they write it would be complete. So the mount remembers each
+ * process's removals (history.h), and restores them whenever it refuses that process's write.
  */
 #include "fs/fuse/edit.h"
 

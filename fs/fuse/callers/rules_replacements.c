@@ -5,6 +5,8 @@
 #include "fs/fuse/callers/rule.h"
 #include "fs/tree/path.h"
 
+enum { CLEANUP_MS = 1000 };
+
 /* A shell removes no file itself. So among callers that cannot be identified, it is known not to be the remover. */
 static struct history_entry *removal_of(struct history *h, struct operation *op, const char *path)
 {
@@ -15,6 +17,12 @@ static struct history_entry *recent_removal_of(struct history *h, struct operati
 {
     struct history_entry *removal = removal_of(h, op, path);
     return removal && history_age_ms(h, removal) <= HISTORY_RECENT_MS ? removal : NULL;
+}
+
+static bool is_restored(const struct history_entry *removal)
+{
+    return removal->state == REMOVAL_RESTORED || removal->state == REMOVAL_RESTORED_HIDDEN ||
+           removal->state == REMOVAL_KEPT;
 }
 
 /* ---- following changes ---- */
@@ -102,7 +110,7 @@ void rule_new_file(struct history *h, struct operation *op, struct ruling *r)
     struct history_entry *removal = removal_of(h, op, op->file.path);
     if (!expects_no_file(op, removal))
         return;
-    bool is_next_attempt = removal_next[removal->state][ON_CREATED] == REMOVAL_REOPENED && creates_again(h, op);
+    bool is_next_attempt = is_restored(removal) && creates_again(h, op);
     if (!is_next_attempt && !(op->flags & O_EXCL))
         return;
     r->flags = (op->flags & ~O_EXCL) | O_TRUNC;
@@ -158,8 +166,11 @@ bool rules_take_removal(struct history *h, struct operation *op, const char *pat
     /* A second attempt has nothing to undo, but can be followed by a cleanup like the first. */
     if (!is_due && state != REMOVAL_REOPENED && state != REMOVAL_KEPT)
         return false;
-    *ret = (struct removed_file){state == REMOVAL_DONE ? bytes_ref(removal->value) : NULL, removal->topic};
-    bool may_copy_instead = op->type == OPERATION_FAILED_CREATE && operation_process(op) != 0;
+    *ret = (struct removed_file){.topic = removal->topic};
+    if (state == REMOVAL_DONE)
+        ret->value = bytes_ref(removal->value);
+    /* A program that could not make a link may copy the file instead. */
+    bool may_copy_instead = op->type != OPERATION_WRITE && operation_process(op) != 0;
     history_note_removal(h, removal, may_copy_instead ? ON_FAILED_CREATE : ON_FAILED_WRITE);
     removal->thread = op->thread;
     removal->changes = removal->process->changes;
@@ -178,10 +189,8 @@ static bool is_next_change(struct history *h, struct operation *op, const struct
 /* Many libraries remove their output after a failed copy, which would be the restored file. */
 void rule_cleanup(struct history *h, struct operation *op, struct ruling *r)
 {
-    enum { CLEANUP_MS = 1000 };
     struct history_entry *removal = removal_of(h, op, op->file.path);
-    bool is_restored = removal && removal_next[removal->state][ON_PRETENDED] == REMOVAL_KEPT;
-    if (!is_restored || history_age_ms(h, removal) > CLEANUP_MS || !is_next_change(h, op, removal))
+    if (!removal || !is_restored(removal) || history_age_ms(h, removal) > CLEANUP_MS || !is_next_change(h, op, removal))
         return;
     if (operation_process(op) == 0) {
         r->reason = g_strdup("the file that was just restored is being removed again; outside the daemon's PID "
