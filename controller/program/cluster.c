@@ -20,7 +20,7 @@ struct cluster {
     struct policy *policy;
     struct engine *engine; /* NULL, like `server`, unless brokers are hosted */
     struct server *server;
-    struct live_brokers live;
+    struct live_brokers remote_brokers;
     pthread_mutex_t lock; /* protects the two flags below; held while threads are started */
     pthread_cond_t changed;
     bool settled, stopping;
@@ -87,9 +87,9 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
         host_brokers(c, config, known);
     else
         controller_thread_connect(c->controller, &no_brokers_link);
-    c->live = (struct live_brokers){config->client, config->mirror};
+    c->remote_brokers = (struct live_brokers){config->client, config->mirror};
     if (config->client)
-        c->brokers = live_brokers_port(&c->live);
+        c->brokers = live_brokers_port(&c->remote_brokers);
     else
         c->brokers = c->engine ? engine_port(c->engine) : no_brokers;
     c->readers = readers_new(&(struct readers_config){
