@@ -11,7 +11,7 @@
  * - runner.h and write.h run an operation. writer.h sends its requests, and reread.h refreshes the tree around them.
  * - record.h logs each change. undo.h and undo_script.h build `.state/undo`.
  * - line_fields.h, positions.h and targets.h parse written lines, and resolve the positions in them to offsets.
- * - last_reads.h detects a write that reverts another client's change.
+ * - last_reads.h detects a write that reverts another client's change. topic_index.h finds topics by id or name.
  * - live_brokers.h lets live brokers validate configs. executor.h is the interface for moves on zk://. old_kafka.h
  *   names the changes for which an old Kafka needs zk://.
  *
@@ -31,7 +31,7 @@
  *   to add it to this comparison. A term is a bound fact with its name.
  */
 #include "controller/admin/confirm/review.h"
-#include "controller/admin/topics/topic_index.h"
+#include "controller/admin/topic_index.h"
 #include "controller/config/config_edit.h"
 #include "controller/kafka/acl.h"
 #include "controller/kafka/dialect.h"

@@ -2,7 +2,7 @@
 admin_deps = [moves_dep, plans_dep, readers_dep, client_dep, config_dep, kafka_dep]
 libadmin = static_library('kafka_admin', files(
     'last_reads.c', 'line_fields.c', 'live_brokers.c', 'old_kafka.c', 'op_unregister_broker.c', 'positions.c', 'record.c',
-    'reread.c', 'runner.c', 'targets.c', 'undo.c', 'undo_script.c', 'write.c', 'writer.c',
+    'reread.c', 'runner.c', 'targets.c', 'topic_index.c', 'undo.c', 'undo_script.c', 'write.c', 'writer.c',
     'acls/acl_advice.c', 'acls/acl_batch.c', 'acls/acl_numbers.c', 'acls/acl_review.c', 'acls/op_alter_acls.c',
     'configs/config_requests.c', 'configs/config_review.c', 'configs/config_undo.c', 'configs/config_warnings.c',
     'configs/config_words.c', 'configs/effective.c', 'configs/hosted_rules.c', 'configs/min_isr.c', 'configs/op_alter_config.c',
@@ -18,7 +18,7 @@ libadmin = static_library('kafka_admin', files(
     'topics/assign.c', 'topics/awaited_deletions.c', 'topics/bare_topics.c', 'topics/inherited_config.c',
     'topics/missing_topic.c', 'topics/op_add_partitions.c', 'topics/op_apply_topics.c', 'topics/op_create_topic.c',
     'topics/op_create_topics.c', 'topics/op_delete_records.c', 'topics/op_delete_topics.c', 'topics/op_elect_leaders.c',
-    'topics/partition_limits.c', 'topics/topic_batch.c', 'topics/topic_index.c', 'topics/topic_parts.c', 'topics/topic_readers.c',
+    'topics/partition_limits.c', 'topics/topic_batch.c', 'topics/topic_parts.c', 'topics/topic_readers.c',
     'topics/usage.c'),
     include_directories: root, dependencies: admin_deps)
 admin_dep = declare_dependency(link_with: libadmin, dependencies: admin_deps)

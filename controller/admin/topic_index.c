@@ -1,4 +1,4 @@
-#include "controller/admin/topics/topic_index.h"
+#include "controller/admin/topic_index.h"
 #include <pthread.h>
 #include <string.h>
 #include "controller/kafka/znodes.h"
