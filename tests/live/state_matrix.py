@@ -22,6 +22,8 @@ HEADER, *ROWS = (line.split() for line in Path(__file__).with_suffix('.txt').rea
 # They change by themselves, or their stat does not read them.
 UNSIZED = 'settled', 'errors', 'events', 'source', 'metrics', 'last', 'tables/quorum', 'tables/disks', 'status'
 DELAYED = {'waits': 'warns', 'slow': 'says'}
+# Without a controller, many reads wait for a timeout. So this many mounts divide the files among themselves.
+READERS = 6
 
 # ---- the table ----
 
@@ -81,8 +83,8 @@ def verdict(path, size, text, true, logged):
     return 'warns' if word == 'right' and warned else word
 
 
-def mismatches(m, column, truth):
-    expected = {row[0]: row[HEADER.index(column)] for row in ROWS}
+def mismatches(m, column, truth, rows=ROWS):
+    expected = {row[0]: row[HEADER.index(column)] for row in rows}
     expected = {path: DELAYED.get(word, word) for path, word in expected.items() if word not in DELAYED or EXTENDED}
     reads = {}
     new = m.logged('errors', lambda: reads.update((path, observe(f'{m.root}/.state/{path}')) for path in expected))
@@ -103,6 +105,15 @@ def mismatches(m, column, truth):
 def holds(m, column, truth):
     found = mismatches(m, column, truth)
     assert not found, '\n'.join(found.values())
+
+
+def holds_on_several(mounts, column, truth):
+    """The mounts read at the same time, and each file is read on one of them."""
+    def read_share(n):
+        return mismatches(mounts[n], column, truth, ROWS[n::len(mounts)])
+    with ThreadPoolExecutor(len(mounts)) as pool:
+        found = [line for share in pool.map(read_share, range(len(mounts))) for line in share.values()]
+    assert not found, '\n'.join(found)
 
 
 def cat(m, path):
@@ -290,8 +301,27 @@ class Steps:
         self.run.test(f'{self.cluster.name}: {name}', *args)
 
     def check(self, truth, **mounts):
-        with ThreadPoolExecutor() as pool:  # without a controller, many reads wait for a timeout
+        with ThreadPoolExecutor() as pool:
             list(pool.map(lambda column: self.test(f'every file of .state: {column}', holds, mounts[column], column, truth), mounts))
+
+    def readers(self, m):
+        """Returns the mount and more like it, READERS in all. Call it while the cluster has a controller."""
+        others = [self.run.enter_context(self.cluster.second_mount(f'{m.name}-{n}', m.source, m.options)) for n in range(1, READERS)]
+        follow(self.cluster, *others)
+        return [m, *others]
+
+    def check_without_controller(self, readers, with_cat=None):
+        """`readers` maps each column to a result of readers(). The column `with_cat` is also read with --cat.
+        All these tests run at once, because they mostly wait for timeouts."""
+        for mounts in readers.values():
+            for m in mounts:
+                await_up(m, 0)
+        truth = self.cluster.truth(controlled=False)
+        tests = [(f'every file of .state: {column}', holds_on_several, mounts, column, truth) for column, mounts in readers.items()]
+        if with_cat:
+            tests.append((f'every file of .state with --cat: {with_cat}', cat_agrees, self.cluster, with_cat, truth))
+        with ThreadPoolExecutor() as pool:
+            list(pool.map(lambda test: self.test(*test), tests))
 
 
 # These two mostly wait for timeouts, so they run beside kafka-4.4, after zk.
@@ -327,17 +357,15 @@ def three_combined_nodes(run):
     c.await_broker_1()
     test('safe_to_stop: a broker has just frozen', a_frozen_node_does_not_count, c, 1, 'would have no leader')
 
+    readers, log_readers = steps.readers(c), steps.readers(log)
     c.crash(1)
     test('safe_to_stop: a broker has just crashed', is_unsafe, c, 'would have no leader')
-    follow(c, c)  # broker 1 may have been the controller
+    follow(c, *readers)  # broker 1 may have been the controller
     check(c.truth(), crashed=c)
     test('every file of .state with --cat: crashed', cat_agrees, c, 'crashed', c.truth())
     c.crash(2)
     test('under_replicated: the quorum has just been lost', a_lost_quorum_gives_no_all_clear, c)
-    for m in c, log:
-        await_up(m, 0)
-    check(c.truth(controlled=False), lost=c, log_lost=log)
-    test('every file of .state with --cat: lost', cat_agrees, c, 'lost', c.truth(controlled=False))
+    steps.check_without_controller({'lost': readers, 'log_lost': log_readers}, with_cat='lost')
 
 
 @suite('state-dedicated', stage='live')
@@ -361,9 +389,9 @@ def dedicated_controllers(run):
     test('safe_to_stop: the controller has just crashed', is_unsafe, c, '[Qq]uorum')
     follow(c, c)
     check(c.truth(), new_ctl=c)
+    readers = steps.readers(c)
     c.crash(standby)
-    await_up(c, 0)
-    check(c.truth(controlled=False), no_ctl=c)
+    steps.check_without_controller({'no_ctl': readers})
 
 
 @suite('state-zk')
