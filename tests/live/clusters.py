@@ -32,6 +32,8 @@ log.initial.task.delay.ms=0
 log.retention.check.interval.ms=50
 replica.fetch.backoff.ms=20
 replica.fetch.wait.max.ms=100
+# by default, the KRaft controller waits 25 ms for more changes before it writes one
+controller.quorum.append.linger.ms=0
 # a throttle applies between fetches, so one fetch must not copy a whole partition
 replica.fetch.max.bytes=16384
 '''
