@@ -106,6 +106,22 @@ def class_path(kafka=KAFKA):
     return ':'.join(files)
 
 
+def archive_name(kafka):
+    """An archive of classes fits only the class path that it was made for."""
+    return hashlib.sha256(class_path(kafka).encode()).hexdigest() + '.jsa'
+
+
+def archive_options(kafka):
+    """A JVM starts faster with an archive of tests/live/archive-classes. It ignores one that it cannot use."""
+    directory = os.environ.get('CLASS_ARCHIVES')
+    if not directory:
+        return []
+    archive = os.path.join(directory, archive_name(kafka))
+    if not os.path.exists(archive):
+        return []
+    return [f'-XX:SharedArchiveFile={archive}', '-Xlog:cds*=off']
+
+
 def command(log, *words, kafka=KAFKA):
     """The words that run a class; what it logs goes to its stdout."""
     with open(log + '.log4j', 'w') as f:
@@ -114,7 +130,7 @@ def command(log, *words, kafka=KAFKA):
                      for name in ('KafkaServer', 'KafkaRaftServer', 'ZkConfigManager'))
         f.write('log4j.appender.A.layout=org.apache.log4j.PatternLayout\n'
                 'log4j.appender.A.layout.ConversionPattern=%d %p %m (%c)%n\n')
-    return [java(), '-Xmx512m', *START_FAST, *os.environ.get('JVM_OPTIONS', '').split(),
+    return [java(), '-Xmx512m', *START_FAST, *archive_options(kafka), *os.environ.get('JVM_OPTIONS', '').split(),
             f'-Dlog4j.configuration=file:{log}.log4j', '-cp', class_path(kafka), *words]
 
 

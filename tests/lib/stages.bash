@@ -296,6 +296,18 @@ stage_lag() {
 
 # ---- the real ones ---------------------------------------------------------------------------------------------------
 
+# Makes the archives with which the JVMs of this run start faster, once. The tests also work without them.
+archive_classes() {
+    local version
+    [ -z "${CLASS_ARCHIVES-}" ] || return 0
+    export CLASS_ARCHIVES=$SCRATCH/class-archives
+    mkdir "$CLASS_ARCHIVES"
+    for version in 3.9.1 4.4.0; do
+        in_memory limited tests/live/archive-classes "$CLASS_ARCHIVES" $version >"$LOGS/archive-$version.log" 2>&1 </dev/null ||
+            echo "Kafka $version will start slowly, because it has no archive of classes: $LOGS/archive-$version.log" &
+    done
+    wait
+}
 # live_suites STAGE [SUITE...]: the named suites of tests/live, and those that belong to this stage.
 # They mostly wait for Kafka, so two run at once.
 live_suites() {
@@ -304,6 +316,7 @@ live_suites() {
     suites=("${@:2}" "${suites[@]}")
     # Only a running cluster tells which tests apply to it.
     can_mount "$1, whole suites" ${#suites[@]} || return
+    archive_classes
     JOBS=$((JOBS < 2 ? JOBS : 2)) in_memory taps "$1" live_suite "${suites[@]}"
 }
 live_suite() {
@@ -316,6 +329,7 @@ stage_clusters() {
     live_suites clusters
 }
 stage_java() {
+    archive_classes
     tap lint-java tests/style/lint --java build
     # each file starts several JVMs
     JOBS=$((JOBS < 2 ? JOBS : 2)) in_memory e2e java "$ROOT/build/kafkafs" "$ROOT"/tests/java/*.bats
