@@ -140,6 +140,7 @@ cluster_is_healthy() {
     cluster_is_healthy
 }
 
+# bats test_tags=slow
 @test "Kafka deletes the replicas of a broker that was left out" {
     step 1.
     stop_brokers
@@ -152,6 +153,7 @@ cluster_is_healthy() {
     cluster_is_healthy
 }
 
+# bats test_tags=slow
 @test "the topic can be removed from ZooKeeper before Kafka starts" {
     step 1.
     stop_brokers

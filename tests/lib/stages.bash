@@ -6,7 +6,7 @@ MANUAL_STAGES=(extended fresh elsewhere lag)
 QUICK_STAGES=(unit e2e compat style)
 ALL_ADDS='tests/run all adds these stages, and installs Java and Maven for them:
    slow                   the slowest tests of the stages above
-   live, clusters, java   real Kafka and ZooKeeper: five Kafka versions, logins, outages, the differential test
+   live, clusters, java   real Kafka and ZooKeeper: four Kafka versions, logins, outages, the differential test
    faults                 kill -9, failing system calls and disks, power cuts, corruption; planted mistakes
    asan, tsan, fuzz       sanitizers and fuzzers
    bench, package         each benchmark at a tiny size; the Debian package and the static file
@@ -22,6 +22,8 @@ ASAN_E2E=(config_age staged staged_bootstrap groups_bootstrap addresses replicat
 TSAN_E2E=(ask config_age staged_bootstrap groups_bootstrap max_moves addresses throttle confirm ensemble remote undo brokers events create delete writing bare_topics leftovers reasons wait wait_limits)
 ASAN_E2E+=(ask max_moves clone_offsets throttle_shared detours guard_tools leftovers reasons run topics_file repository_files repository_changes mounted hidden_faults)
 TSAN_E2E+=(bootstrap throttle_shared run detours repository_changes hidden_faults)
+# The sanitizers run the tests with the tag `slow` in the extended stage. The asan stage also runs those of these files.
+ASAN_SLOW_E2E=(ask confirm_bootstrap max_moves)
 
 # shellcheck source=tests/lib/packaging_stages.bash
 . "${BASH_SOURCE[0]%/*}/packaging_stages.bash"
@@ -152,7 +154,7 @@ build_ahead() {
     for name in "${STAGES[@]}"; do
         case $name in
         asan | tsan | fuzz | clang) kinds+=("$name") ;;
-        extended) kinds+=(asan) ;;
+        extended) kinds+=(asan tsan) ;;
         esac
     done
     [ ${#kinds[@]} != 0 ] || return 0
@@ -332,7 +334,7 @@ stage_java() {
     archive_classes
     tap lint-java tests/style/lint --java build
     # each file starts several JVMs
-    JOBS=$((JOBS < 2 ? JOBS : 2)) in_memory e2e java "$ROOT/build/kafkafs" "$ROOT"/tests/java/*.bats
+    SPEED=fast JOBS=$((JOBS < 2 ? JOBS : 2)) in_memory e2e java "$ROOT/build/kafkafs" "$ROOT"/tests/java/*.bats
     campaigns faults-java ensemble_control_forged ensemble_control_twice ensemble
     campaigns faults-kafka kafka_control kafka
 }
@@ -342,7 +344,8 @@ stage_java() {
 stage_asan() {
     built asan || return
     asan_unit_tests --no-suite slow_asan
-    e2e_of asan "$ROOT/build-asan/kafkafs" "${ASAN_E2E[@]}"
+    SPEED=fast e2e_of asan "$ROOT/build-asan/kafkafs" "${ASAN_E2E[@]}"
+    SPEED=slow e2e_of asan-slow "$ROOT/build-asan/kafkafs" "${ASAN_SLOW_E2E[@]}"
 }
 # asan_unit_tests MESON_TEST_OPTION...
 asan_unit_tests() {
@@ -354,7 +357,11 @@ stage_tsan() {
     built tsan || return
     # GLib's slices pass memory between threads under locks that the sanitizer cannot see
     G_SLICE=always-malloc in_memory unit_tests build-tsan --suite threads
-    G_SLICE=always-malloc in_memory e2e_of tsan "$ROOT/build-tsan/kafkafs" "${TSAN_E2E[@]}"
+    SPEED=fast tsan_e2e tsan
+}
+# tsan_e2e LABEL
+tsan_e2e() {
+    G_SLICE=always-malloc in_memory e2e_of "$1" "$ROOT/build-tsan/kafkafs" "${TSAN_E2E[@]}"
 }
 
 # ---- the example and the README --------------------------------------------------------------------------------------
@@ -443,13 +450,18 @@ new_recordings() {
 }
 stage_extended() {
     local -x EXTENDED=1
-    live_suites extended kafka-4.4 kafka-2.8 kafka-3.9 zk state-combined state-dedicated
-    campaigns extended-faults kafka kafka_soak
+    live_suites extended kafka-4.4 kafka-2.8 kafka-3.9 zk state-combined state-dedicated recipes
+    SPEED=slow JOBS=1 in_memory e2e extended-java "$ROOT/build/kafkafs" "$ROOT"/tests/java/*.bats
+    campaigns extended-faults kafka soak_control soak kafka_soak_control kafka_soak
     new_recordings
     stage_bench
     if built asan; then
         asan_unit_tests --suite slow_asan
         check simulation-asan build-asan/tests/simulation/sim --twice --seeds "$(scaled 200 2000)"
+        SPEED=slow e2e_of extended-asan "$ROOT/build-asan/kafkafs" "${ASAN_E2E[@]}"
+    fi
+    if built tsan; then
+        SPEED=slow tsan_e2e extended-tsan
     fi
     old_system_tests
 }

@@ -8,7 +8,7 @@ import jvm
 from clusters import LISTENERS, SETTINGS, Real
 from manual_tasks import examples
 from servers import Kraft, ZooKeeperMode
-from story import equal, eventually, find
+from story import EXTENDED, equal, eventually, find
 from suite import suite
 
 ORDERS = '1,2,3/2,3,1/3,1,2/1,3,2'
@@ -218,7 +218,9 @@ def run_on(run, mode, version, *tests):
 
 @suite('recipes')
 def recipes(run):
-    run_on(run, Kraft, '4.4.0', readme, *RECIPES)
+    # Three restarts take long, and state_matrix.py also checks safe_to_stop during a restart.
+    selected = [recipe for recipe in RECIPES if EXTENDED or recipe is not rolling_restart]
+    run_on(run, Kraft, '4.4.0', readme, *selected)
 
 
 @suite('recipes-zk', stage='extended')
