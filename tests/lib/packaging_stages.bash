@@ -23,7 +23,7 @@ start_packaging() {
         fi
         export OUTPUT=$SCRATCH/static
         ! selected package extended || packaging_step static controller/program/package/static
-        ! selected arm64 || packaging_step cross controller/program/package/static "$OTHER_ARCH"
+        ! selected arm64 extended || packaging_step cross controller/program/package/static "$OTHER_ARCH"
         ! selected extended || packaging_step old-libraries tests/package/old-libraries
     ) </dev/null >/dev/null 2>&1 &
     PACKAGING_PID=$!

@@ -1,7 +1,9 @@
 # The stages of tests/run; sourced by it. Each runs its tests and counts them (report.bash).
 DEFAULT_STAGES=(unit simulation e2e compat golden example style)
 # The first ones mostly wait for Kafka, which leaves CPU time for the background work of the last ones.
-REMAINING_STAGES=(live clusters java slow bench faults asan tsan fuzz package clang arm64 lint tidy)
+REMAINING_STAGES=(live clusters java slow faults asan tsan fuzz package lint tidy)
+# The extended stage runs these, and each can also be named alone.
+EXTENDED_PARTS=(bench clang arm64)
 MANUAL_STAGES=(extended fresh elsewhere lag)
 QUICK_STAGES=(unit e2e compat style)
 ALL_ADDS='tests/run all adds these stages, and installs Java and Maven for them:
@@ -9,21 +11,18 @@ ALL_ADDS='tests/run all adds these stages, and installs Java and Maven for them:
    live, clusters, java   real Kafka and ZooKeeper: four Kafka versions, logins, outages, the differential test
    faults                 kill -9, failing system calls and disks, power cuts, corruption; planted mistakes
    asan, tsan, fuzz       sanitizers and fuzzers
-   bench, package         each benchmark at a tiny size; the Debian package and the static file
-   clang, arm64           another compiler and another architecture
+   package                the Debian package and the static file
    lint, tidy             linters, and static analysis with clang-tidy'
 # Which tests the stages unit, e2e, compat and style run: `fast`, `slow` or `any`.
 DEFAULT_SPEED=any
 
 # These files start first, so that none of them runs alone at the end of its stage.
 SLOWEST_FILES=(bootstrap recovery cat ask big clone_offsets ensemble config_age stored_data repository_changes)
-# files of end-to-end tests that also run with a daemon built with sanitizers
+# These end-to-end tests also run with sanitizers; those with the tag `slow` do so only in the extended stage.
 ASAN_E2E=(config_age staged staged_bootstrap groups_bootstrap addresses replication bootstrap confirm confirm_bootstrap kraft_outage ensemble remote undo drain access brokers create delete delete_waits disks files values writing state raw mount dump saved bare_topics status wait wait_limits)
 TSAN_E2E=(ask config_age staged_bootstrap groups_bootstrap max_moves addresses throttle confirm ensemble remote undo brokers events create delete writing bare_topics leftovers reasons wait wait_limits)
 ASAN_E2E+=(ask max_moves clone_offsets throttle_shared detours guard_tools leftovers reasons run topics_file repository_files repository_changes mounted hidden_faults)
 TSAN_E2E+=(bootstrap throttle_shared run detours repository_changes hidden_faults)
-# The sanitizers run the tests with the tag `slow` in the extended stage. The asan stage also runs those of these files.
-ASAN_SLOW_E2E=(ask confirm_bootstrap max_moves)
 
 # shellcheck source=tests/lib/packaging_stages.bash
 . "${BASH_SOURCE[0]%/*}/packaging_stages.bash"
@@ -154,7 +153,7 @@ build_ahead() {
     for name in "${STAGES[@]}"; do
         case $name in
         asan | tsan | fuzz | clang) kinds+=("$name") ;;
-        extended) kinds+=(asan tsan) ;;
+        extended) kinds+=(asan tsan clang) ;;
         esac
     done
     [ ${#kinds[@]} != 0 ] || return 0
@@ -345,7 +344,6 @@ stage_asan() {
     built asan || return
     asan_unit_tests --no-suite slow_asan
     SPEED=fast e2e_of asan "$ROOT/build-asan/kafkafs" "${ASAN_E2E[@]}"
-    SPEED=slow e2e_of asan-slow "$ROOT/build-asan/kafkafs" "${ASAN_SLOW_E2E[@]}"
 }
 # asan_unit_tests MESON_TEST_OPTION...
 asan_unit_tests() {
@@ -463,6 +461,8 @@ stage_extended() {
     if built tsan; then
         SPEED=slow tsan_e2e extended-tsan
     fi
+    stage_clang
+    stage_arm64
     old_system_tests
 }
 

@@ -13,7 +13,11 @@ ci() {
 
 @test "each stage is in one list, and only extended, fresh, elsewhere and lag are left to be run by hand" {
     diff <(compgen -A function stage_ | sort) \
-        <(printf 'stage_%s\n' build leftovers "${DEFAULT_STAGES[@]}" "${REMAINING_STAGES[@]}" extended fresh elsewhere lag | sort)
+        <(printf 'stage_%s\n' build leftovers "${DEFAULT_STAGES[@]}" "${REMAINING_STAGES[@]}" "${EXTENDED_PARTS[@]}" \
+            extended fresh elsewhere lag | sort)
+    for part in "${EXTENDED_PARTS[@]}"; do
+        declare -f stage_extended | grep -qw "stage_$part"
+    done
 }
 
 @test "the default run names each stage that it leaves out" {
