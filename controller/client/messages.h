@@ -1,6 +1,7 @@
 #pragma once
 /* Requests that more than one module sends. */
 #include "controller/client/request.h"
+#include "controller/kafka/acl.h"
 
 /* In bytes. Brokers could not describe what holds a longer string. */
 enum { MAX_PROTOCOL_STRING = 32767 };
@@ -10,9 +11,6 @@ enum { MAX_PROTOCOL_STRING = 32767 };
 
 /* ConfigResource.Type */
 enum { RESOURCE_TOPIC = 2, RESOURCE_BROKER = 4, RESOURCE_CLIENT_METRICS = 16, RESOURCE_GROUP = 32 };
-
-/* AclOperation */
-enum { OPERATION_ALTER = 7, OPERATION_DESCRIBE = 8, OPERATION_DESCRIBE_CONFIGS = 10 };
 
 Request *api_versions_request(void);
 /* Does the broker offer this request in `version` or a later one? `versions` may be NULL. */

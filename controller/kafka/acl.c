@@ -10,12 +10,36 @@ static const char *const resource_types[N_RESOURCE_TYPES] = {
 static const char *const operations[] = {NULL, NULL, "All", "Read", "Write", "Create", "Delete", "Alter", "Describe",
         "ClusterAction", "DescribeConfigs", "AlterConfigs", "IdempotentWrite", "CreateTokens", "DescribeTokens",
         "TwoPhaseCommit"};
-enum { TWO_PHASE_COMMIT = 15 };
 static const char *const permissions[] = {NULL, NULL, "Deny", "Allow"};
 
 const char *acl_operation_name(int8_t operation)
 {
     return operation > ACL_ANY && (size_t)operation < G_N_ELEMENTS(operations) ? operations[operation] : NULL;
+}
+
+unsigned acl_operations_of(int8_t type)
+{
+#define BIT(name) OPERATION_BIT(OPERATION_##name)
+    enum { CONFIGS = BIT(DESCRIBE_CONFIGS) | BIT(ALTER_CONFIGS) };
+    static const unsigned sets[N_RESOURCE_TYPES] = {[ACL_RESOURCE_TOPIC] = BIT(READ) | BIT(WRITE) | BIT(CREATE) |
+                                                                           BIT(DELETE) | BIT(ALTER) | BIT(DESCRIBE) |
+                                                                           CONFIGS,
+            /* Group */ BIT(READ) | BIT(DELETE) | BIT(DESCRIBE) | CONFIGS,
+            /* Cluster */ BIT(CREATE) | BIT(ALTER) | BIT(DESCRIBE) | BIT(CLUSTER_ACTION) | CONFIGS |
+                    BIT(IDEMPOTENT_WRITE),
+            /* TransactionalId */ BIT(WRITE) | BIT(DESCRIBE) | BIT(TWO_PHASE_COMMIT),
+            /* DelegationToken */ BIT(DESCRIBE),
+            /* User */ BIT(CREATE_TOKENS) | BIT(DESCRIBE_TOKENS)};
+#undef BIT
+    return sets[type];
+}
+
+char *acl_operation_names(unsigned set, const char *separator)
+{
+    GString *names = g_string_new(NULL);
+    FOREACH_OPERATION (operation, set)
+        g_string_append_printf(names, "%s%s", names->len > 0 ? separator : "", operations[operation]);
+    return g_string_free(names, FALSE);
 }
 
 /* The number of a name; 0: there is none. */
@@ -35,7 +59,7 @@ bool acl_is_principal(const char *text)
 bool acl_is_operation(const struct dialect *d, const char *text)
 {
     int8_t number = acl_operation_number(text);
-    return number == TWO_PHASE_COMMIT ? d->kraft || dialect_is_kafka4(d) : number != 0;
+    return number == OPERATION_TWO_PHASE_COMMIT ? d->kraft || dialect_is_kafka4(d) : number != 0;
 }
 
 bool acl_is_permission(const char *text)

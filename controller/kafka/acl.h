@@ -15,8 +15,31 @@ bool acl_is_permission(const char *text);
 
 /* Numbers are those of messages: ResourceType, PatternType, AclOperation, AclPermissionType. */
 enum { ACL_ANY = 1, ACL_DENY = 2, ACL_ALLOW = 3 };
-enum { ACL_RESOURCE_TOPIC = 2, ACL_RESOURCE_CLUSTER = 4 };
+enum { ACL_RESOURCE_TOPIC = 2, ACL_RESOURCE_GROUP = 3, ACL_RESOURCE_CLUSTER = 4 };
 enum { PATTERN_MATCH = 2, PATTERN_LITERAL = 3, PATTERN_PREFIXED = 4, N_RESOURCE_TYPES = 8 };
+enum {
+    OPERATION_ALL = 2,
+    OPERATION_READ,
+    OPERATION_WRITE,
+    OPERATION_CREATE,
+    OPERATION_DELETE,
+    OPERATION_ALTER,
+    OPERATION_DESCRIBE,
+    OPERATION_CLUSTER_ACTION,
+    OPERATION_DESCRIBE_CONFIGS,
+    OPERATION_ALTER_CONFIGS,
+    OPERATION_IDEMPOTENT_WRITE,
+    OPERATION_CREATE_TOKENS,
+    OPERATION_DESCRIBE_TOKENS,
+    OPERATION_TWO_PHASE_COMMIT,
+    N_OPERATIONS
+};
+
+/* A set of operations has one bit for each, as in Kafka's responses. */
+#define OPERATION_BIT(operation) (1U << (operation))
+#define FOREACH_OPERATION(name, set)                                                                                   \
+    for (int8_t name = OPERATION_READ; name < N_OPERATIONS; name++)                                                    \
+        if ((set) & OPERATION_BIT(name))
 
 struct acl {
     char *principal, *host; /* owned */
@@ -39,6 +62,10 @@ void acls_add(GArray *acls, const struct acl *acl);           /* a copy */
 bool acls_remove(GArray *acls, const struct acl *acl);        /* false: it is not there */
 /* NULL: there is no such operation. */
 const char *acl_operation_name(int8_t operation);
+/* Returns the set of the operations that Kafka checks on this type of resource. All is not one of them. */
+unsigned acl_operations_of(int8_t type);
+/* Returns the names of a set of operations, joined by the separator. The caller frees the text. */
+char *acl_operation_names(unsigned set, const char *separator);
 /* 0: there is no such word. */
 int8_t acl_operation_number(const char *text);
 int8_t acl_permission_number(const char *text);

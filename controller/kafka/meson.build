@@ -1,6 +1,7 @@
 # what Kafka's words mean: requests, the values of znodes, listeners, properties
 libkafka = static_library('kafka', files(
-    'acl.c', 'admin_znodes.c', 'broker_metadata.c', 'broker_znode.c', 'cluster_znodes.c', 'config_znode.c',
+    'acl.c', 'acl_host.c', 'acl_model.c',
+    'admin_znodes.c', 'broker_metadata.c', 'broker_znode.c', 'cluster_znodes.c', 'config_znode.c',
     'dialect.c', 'disk_batch.c', 'eligible.c', 'full_logs.c', 'json.c', 'json_parse.c', 'listeners.c', 'lookup.c',
     'own_moves.c', 'partition_state_znode.c', 'properties.c', 'repairs.c', 'requests.c', 'service.c', 'staged.c',
     'topic_znode.c', 'uuid.c', 'znode_edits.c'),

@@ -1,7 +1,7 @@
 #include "controller/admin/acls/acl_advice.h"
 
-#include <arpa/inet.h>
 #include <string.h>
+#include "controller/kafka/acl_host.h"
 #include "controller/kafka/znodes.h"
 #include "fs/base/text.h"
 
@@ -53,47 +53,26 @@ static void check_principal(const char *principal, struct plan *plan)
                 text_clip(principal));
 }
 
-/* Returns an IPv6 address as InetAddress.getHostAddress() prints it, or NULL for any other text. */
-static char *java_spelling(const char *host)
-{
-    const char *start = host + (*host == '[');
-    g_autofree char *bare = g_strndup(start, strcspn(start, "]"));
-    struct in6_addr address;
-    if (inet_pton(AF_INET6, bare, &address) != 1)
-        return NULL;
-    const uint8_t *bytes = address.s6_addr;
-    if (IN6_IS_ADDR_V4MAPPED(&address))
-        return g_strdup_printf("%d.%d.%d.%d", bytes[12], bytes[13], bytes[14], bytes[15]);
-    GString *text = g_string_new(NULL);
-    for (size_t i = 0; i < sizeof address; i += 2)
-        g_string_append_printf(text, "%s%x", i > 0 ? ":" : "", bytes[i] * 256U + bytes[i + 1]);
-    return g_string_free(text, FALSE);
-}
-
 /* Warns of an operation that kafka-acls.sh rejects for this resource type. Brokers store any operation. */
 static void check_operation(const struct acl_resource *r, int8_t operation, struct plan *plan)
 {
-    static const char *const supported[N_RESOURCE_TYPES] = {
-            [ACL_RESOURCE_TOPIC] = "All, Read, Write, Create, Delete, Alter, Describe, DescribeConfigs, AlterConfigs",
-            /* Group */ "All, Read, Delete, Describe, DescribeConfigs, AlterConfigs",
-            /* Cluster */ "All, Create, Alter, Describe, ClusterAction, DescribeConfigs, AlterConfigs, IdempotentWrite",
-            /* TransactionalId */ "All, Write, Describe, TwoPhaseCommit",
-            /* DelegationToken */ "All, Describe",
-            /* User */ "All, CreateTokens, DescribeTokens"};
-    const char *name = acl_operation_name(operation);
-    g_auto(GStrv) names = g_strsplit(supported[r->type], ", ", -1);
-    if (name && !g_strv_contains((const char *const *)names, name))
-        plan_warn(plan, "this type of resource has no operation %s, only: %s", name, supported[r->type]);
+    if (operation == OPERATION_ALL || (acl_operations_of(r->type) & OPERATION_BIT(operation)))
+        return;
+    g_autofree char *supported = acl_operation_names(acl_operations_of(r->type), ", ");
+    plan_warn(
+            plan, "this type of resource has no operation %s, only: All, %s", acl_operation_name(operation), supported);
 }
 
+/* Warns of a host that matches no client in any version of Kafka. */
 static void check_host(const char *host, struct plan *plan)
 {
-    g_autofree char *address = g_strndup(host, strcspn(host, "/"));
-    g_autofree char *spelled = java_spelling(host);
-    if (spelled && strcmp(spelled, host) != 0)
+    if (acl_host_is_valid(host))
+        return;
+    g_autofree char *spelled = acl_host_java_spelling(host);
+    if (spelled)
         plan_warn(plan, "the host \"%s\" matches no client: Kafka compares addresses as text, and spells this one %s",
                 text_clip(host), spelled);
-    else if (strcmp(host, "*") != 0 && !g_hostname_is_ip_address(address))
+    else
         plan_warn(plan, "the host \"%s\" matches no client: Kafka compares IP addresses", text_clip(host));
 }
 
