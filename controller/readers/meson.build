@@ -1,6 +1,7 @@
 # what the cluster says now
 readers_uses = [bootstrap_dep, broker_dep, client_dep, config_dep, kafka_dep, plans_dep, store_dep, wire_dep]
 libreaders = static_library('kafka_readers', files(
+    'acls.c',
     'broker_reads.c', 'certificates.c', 'disk_space.c', 'empty_searches.c', 'fallback.c', 'fetch.c', 'fields.c', 'group.c', 'group_access.c',
     'group_barrier.c', 'group_list.c', 'group_lookup.c', 'group_members.c', 'group_offsets.c', 'group_proof.c',
     'groups.c', 'hidden_topics.c',

@@ -8,6 +8,7 @@
  */
 #include "controller/client/messages.h"
 #include "controller/client/refusals.h"
+#include "controller/kafka/acl_host.h"
 #include "controller/kafka/dialect.h"
 #include "controller/kafka/lookup.h"
 #include "controller/readers/readers.h"
@@ -46,6 +47,7 @@ struct query {
     GHashTable *reread;            /* the path of a part of the tree -> struct failure (reread.c) */
     GHashTable *settings;          /* broker -> Request (settings.c) */
     Request *quorum, *trial_topic; /* unclean.c */
+    enum acl_networks networks;    /* acls.c */
     struct permissions permissions;
 };
 

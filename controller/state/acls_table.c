@@ -1,6 +1,7 @@
-/* `tables/acls`, from the tree. */
+/* `tables/acls` and `topics/T/access`, from the tree. */
 #include <errno.h>
 #include <string.h>
+#include "controller/readers/acls.h"
 #include "controller/readers/fields.h"
 #include "controller/state/files.h"
 #include "fs/base/text.h"
@@ -12,18 +13,25 @@ static const char *text_of(const cJSON *entry, const char *key)
     return cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(entry, key)) ?: "";
 }
 
-/* `entry` NULL: the file cannot be parsed. */
-static void append_entry(GString *out, const char *path, const cJSON *entry)
+static void append_row(GString *out, const char *path, const char *permission, const char *operation, const char *host,
+        const char *principal)
 {
     g_autofree char *file = name_encode_path(path);
     append_encoded(out, file + 1, strchr(file, ' ') ? "% " : "");
     g_string_append_c(out, ' ');
-    append_field(out, text_of(entry, "permissionType"), " ");
-    append_field(out, text_of(entry, "operation"), " ");
-    append_encoded(out, *text_of(entry, "host") ? text_of(entry, "host") : "-", " ");
+    append_field(out, permission, " ");
+    append_field(out, operation, " ");
+    append_encoded(out, *host ? host : "-", " ");
     g_string_append_c(out, ' ');
-    append_encoded(out, *text_of(entry, "principal") ? text_of(entry, "principal") : "-", ""); /* it may have spaces */
+    append_encoded(out, *principal ? principal : "-", ""); /* it may have spaces */
     g_string_append_c(out, '\n');
+}
+
+/* `entry` NULL: the file cannot be parsed. */
+static void append_entry(GString *out, const char *path, const cJSON *entry)
+{
+    append_row(out, path, text_of(entry, "permissionType"), text_of(entry, "operation"), text_of(entry, "host"),
+            text_of(entry, "principal"));
 }
 
 static void append_resource(struct state_file *f, const char *path, const struct bytes *data)
@@ -40,13 +48,14 @@ static void append_resource(struct state_file *f, const char *path, const struct
         append_entry(f->text, path, entry);
 }
 
-/* The resources are `depth` levels below `path`. */
-static void append_below(struct state_file *f, const char *path, int depth)
+/* The resources are `depth` levels below `path`. Without `with_rows`, it only checks that the directories can be read.
+ */
+static void append_below(struct state_file *f, const char *path, int depth, bool with_rows)
 {
     if (f->query->failure.err != 0)
         return;
     g_autoptr(Bytes) data = lookup_data(f->query->tree, path);
-    g_autoptr(GPtrArray) names = depth > 0 ? mirror_children(f->query->tree, path) : NULL;
+    g_autoptr(GPtrArray) names = depth > (with_rows ? 0 : 1) ? mirror_children(f->query->tree, path) : NULL;
     if (depth == 0 && data && (data->len > 0 || bytes_error(data) != 0))
         append_resource(f, path, data);
     else if (bytes_error(data) != 0)
@@ -57,14 +66,90 @@ static void append_below(struct state_file *f, const char *path, int depth)
         g_ptr_array_sort(names, text_compare);
     for (guint k = 0; names && k < names->len; k++) {
         g_autofree char *child = path_join(path, names->pdata[k]);
-        append_below(f, child, depth - 1);
+        append_below(f, child, depth - 1, with_rows);
     }
+}
+
+static void append_all(struct state_file *f, bool with_rows)
+{
+    if (mirror_exists(f->query->tree, DIALECT_ORIGIN) && !mirror_exists(f->query->tree, "/kafka-acl"))
+        query_fail(f->query, EOPNOTSUPP, "the dump has left out /kafka-acl");
+    append_below(f, "/kafka-acl", 2, with_rows);
+    append_below(f, "/kafka-acl-extended", 3, with_rows);
 }
 
 void read_acls_table(struct state_file *f)
 {
-    if (mirror_exists(f->query->tree, DIALECT_ORIGIN) && !mirror_exists(f->query->tree, "/kafka-acl"))
-        query_fail(f->query, EOPNOTSUPP, "the dump has left out /kafka-acl");
-    append_below(f, "/kafka-acl", 2);
-    append_below(f, "/kafka-acl-extended", 3);
+    append_all(f, /* with_rows= */ true);
+}
+
+/* ---- the access to one topic ---- */
+
+/* Returns a table from each principal that the files name to the set of the hosts in its entries. */
+static GHashTable *hosts_by_principal(const GPtrArray *files)
+{
+    GHashTable *all = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, (GDestroyNotify)g_hash_table_unref);
+    for (guint i = 0; i < files->len; i++) {
+        const GArray *acls = ((const struct acl_file *)files->pdata[i])->acls;
+        for (guint k = 0; k < acls->len; k++) {
+            const struct acl *acl = &g_array_index(acls, struct acl, k);
+            if (!g_hash_table_contains(all, acl->principal))
+                g_hash_table_insert(all, acl->principal, g_hash_table_new(g_str_hash, g_str_equal));
+            g_hash_table_add(g_hash_table_lookup(all, acl->principal), acl->host);
+        }
+    }
+    return all;
+}
+
+static void add_host(void *host, void *unused, void *hosts)
+{
+    g_hash_table_add(hosts, host);
+}
+
+/* Appends the row for this question if an entry decides it, and not for `usual`. Returns the decided permission. */
+static int8_t append_decision(GString *out, const AclModel *model, const struct acl_question *q, int8_t usual)
+{
+    const struct acl_decision d = acl_model_decide(model, q);
+    if (d.file && d.permission != usual)
+        append_row(out, d.file->path, d.permission == ACL_ALLOW ? "Allow" : "Deny", acl_operation_name(q->operation),
+                q->host, q->principal);
+    return d.permission;
+}
+
+static void append_principal(GString *out, const AclModel *model, struct acl_question q, GHashTable *host_set)
+{
+    g_autoptr(GPtrArray) hosts = text_sorted_keys(host_set);
+    FOREACH_OPERATION (operation, acl_operations_of(ACL_RESOURCE_TOPIC)) {
+        q.operation = operation;
+        q.host = ACL_ANY_HOST;
+        const int8_t usual = append_decision(out, model, &q, 0);
+        for (guint i = 0; i < hosts->len; i++) {
+            q.host = hosts->pdata[i];
+            if (acl_model_host_matches(model, q.host))
+                append_decision(out, model, &q, usual);
+        }
+    }
+}
+
+void read_topic_access(struct state_file *f)
+{
+    struct acl_question q = {.resource = {ACL_RESOURCE_TOPIC, PATTERN_LITERAL, f->topic}};
+    g_autoptr(AclModel) model = acl_model_new();
+    append_all(f, /* with_rows= */ false);
+    query_fail_with(f->query, acls_read(f->query, &q.resource, NULL, model));
+    if (f->query->failure.err == 0)
+        query_fail_with(f->query, acls_resolve_networks(f->query, model));
+    if (f->query->failure.err != 0)
+        return;
+    g_autoptr(GPtrArray) files = acl_model_files(model, &q.resource, /* also_narrower= */ false);
+    g_autoptr(GHashTable) hosts = hosts_by_principal(files);
+    g_autoptr(GPtrArray) principals = text_sorted_keys(hosts);
+    GHashTable *hosts_of_all = g_hash_table_lookup(hosts, ACL_ANY_PRINCIPAL);
+    for (guint i = 0; i < principals->len; i++) {
+        q.principal = principals->pdata[i];
+        GHashTable *own_hosts = g_hash_table_lookup(hosts, q.principal);
+        if (hosts_of_all && hosts_of_all != own_hosts)
+            g_hash_table_foreach(hosts_of_all, add_host, own_hosts);
+        append_principal(f->text, model, q, own_hosts);
+    }
 }

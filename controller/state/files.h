@@ -20,7 +20,7 @@ file_function read_topic_offsets, sweep_topic_offsets;                 /* topic_
 file_function read_topics_table;                                       /* topics_table.c */
 file_function read_replicas_table, read_disks_table, read_moves_table; /* log_tables.c */
 file_function read_quorum_table;                                       /* quorum.c */
-file_function read_acls_table;                                         /* acls_table.c */
+file_function read_acls_table, read_topic_access;                      /* acls_table.c */
 
 enum group_file { GROUP_FILE_STATE, GROUP_FILE_MEMBERS, GROUP_FILE_OFFSETS, GROUP_FILE_LAG };
 file_function find_group, list_groups, read_group_file, sweep_group_files; /* groups.c */

@@ -148,6 +148,8 @@ static const struct state_row declared_rows[] = {
         .scope = SCOPE_OFFSETS_TOPIC | SCOPE_ITS_TOPIC},
     {"topics/T/deletion", "whether topic T is being deleted, and what that waits for", .read = read_deletion,
         .scope = SCOPE_ITS_TOPIC},
+    {"topics/T/access", "who may do what with T: FILE PERMISSION OPERATION HOST PRINCIPAL", .read = read_topic_access,
+        .scope = SCOPE_ITS_TOPIC | SCOPE_ACLS},
     {"topics/T/groups", "the groups that use T", .read = read_topic_groups, .sweep = sweep_topic_groups,
         .needs = NEEDS_BROKERS | NEEDS_TOPIC, .scope = SCOPE_OFFSETS_TOPIC | SCOPE_ITS_TOPIC},
     {"topics/T/offsets", "TOPIC PARTITION START END LAST_WRITE; hosted: write such lines", .read = read_topic_offsets,
