@@ -12,6 +12,16 @@
 
 #define IGNORE_IT ". To leave this to others, list it in " IGNORE_FILE
 
+/* Returns the advice for a topic that cannot be read. An ACL of the directory may be the cause, and its repair must not
+ * depend on reading the topic. */
+static const char *advice_for_topic(const struct comparison_scope *s, int err)
+{
+    if (err != EACCES || s->saves || !s->repository->has_access)
+        return IGNORE_IT;
+    return IGNORE_IT ". To repair its ACLs first, apply access/ alone: move " TOPICS_FILE
+                     " out of the directory for that run";
+}
+
 static bool is_ignored(const struct comparison_scope *s, const char *path)
 {
     g_autofree char *label = definition_label(path);
@@ -58,8 +68,9 @@ static void complain_if_needed(const struct comparison_scope *s, const struct om
         is_needed = needs_subtree(s, PART_TOPICS) && !is_ignored(s, o->subject) && !lookup_is_internal(topic);
     else if (*o->subject == '/')
         is_needed = needs_subtree(s, o->subject) && !lacks_authorizer(o);
+    const char *advice = topic ? advice_for_topic(s, o->err) : IGNORE_IT;
     if (is_needed)
-        complain(c, o->subject + 1, "cannot be read: %s%s", o->why, o->err == ETIMEDOUT ? "" : IGNORE_IT);
+        complain(c, o->subject + 1, "cannot be read: %s%s", o->why, o->err == ETIMEDOUT ? "" : advice);
     else if (strcmp(o->subject, OMITTED_ACLS) == 0 || strcmp(o->subject, OMITTED_QUOTAS) == 0)
         complain(c, NULL, "%s cannot be read: %s", o->subject, o->why);
     else if (o->err == ETIMEDOUT && g_strv_contains(of_freshness, o->subject))
@@ -90,7 +101,7 @@ static void add_topic(
     if (err == 0 && (is_named || s->saves))
         err = topic_definition_config(tree, name, &config, &why);
     if (err != 0)
-        complain(c, d->label, "%s%s", why ? why : g_strerror(err), err == EACCES ? IGNORE_IT : "");
+        complain(c, d->label, "%s%s", why ? why : g_strerror(err), err == EACCES ? advice_for_topic(s, err) : "");
     if (config)
         definition_set_config(d, config);
     if (config && topic_definition_is_doubtful(tree, name, &d->counts))
@@ -124,7 +135,8 @@ static void check_absence(const struct comparison_scope *s, GHashTable *missing,
             continue;
         g_hash_table_remove(missing, t->Name);
         if (t->ErrorCode == KERR_TOPIC_AUTHORIZATION_FAILED)
-            complain(c, origin, "it is unknown whether it exists, because this user may not describe it" IGNORE_IT);
+            complain(c, origin, "it is unknown whether it exists, because this user may not describe it%s",
+                    advice_for_topic(s, EACCES));
         else if (t->ErrorCode != KERR_UNKNOWN_TOPIC_OR_PARTITION)
             complain(c, origin, "it is being created or deleted; try again");
     }
