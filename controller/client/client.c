@@ -132,6 +132,22 @@ char *client_user(struct client *c)
     return peer_context_user(&c->context);
 }
 
+/* Brokers map the names of Kerberos, certificates and tokens by rules of their own. */
+char *client_principal(struct client *c, bool *ret_is_certain)
+{
+    const struct security *s = &c->context.security;
+    g_autofree char *user = client_user(c);
+    if (!s->mechanism) {
+        *ret_is_certain = !s->tls;
+        return g_strconcat("User:", user ? user : "ANONYMOUS", NULL);
+    }
+    *ret_is_certain = false;
+    if (!user || strcmp(s->mechanism, "GSSAPI") == 0)
+        return NULL;
+    *ret_is_certain = !s->tokens;
+    return g_strconcat("User:", user, NULL);
+}
+
 bool client_names_no_topics(const struct client *c)
 {
     return c->context.creates_named_topics;

@@ -128,6 +128,9 @@ const char *client_protocol(const struct client *c);
 bool client_uses_tls(const struct client *c);
 /* Who has logged in, to be freed. NULL: nobody yet, or only the broker knows. Any thread. */
 char *client_user(struct client *c);
+/* Returns the principal that the brokers give this client by default, such as User:app, or NULL if only they know it.
+ * `*ret_is_certain` is false if their settings often change it. The caller frees the result. Any thread may call it. */
+char *client_principal(struct client *c, bool *ret_is_certain);
 /* Has the server been seen to create the topics that a read names (auto_creation.h)? Then a topic that ACLs hide looks
  * unknown. Any thread. */
 bool client_names_no_topics(const struct client *c);

@@ -1,7 +1,9 @@
 #include "controller/repository/preview.h"
 
 #include <string.h>
+#include "controller/admin/acls/acl_states.h"
 #include "controller/admin/topics/topic_parts.h"
+#include "controller/config/node_name.h"
 #include "fs/base/clock.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
@@ -106,6 +108,23 @@ static void check_acl_steps(const struct preview *p)
     }
     if (any && lacks_alter_permission(p->admin))
         report_refusal(p, any, EACCES, "ACLs need the Alter permission on the cluster");
+}
+
+/* Returns the ACLs as they are now and after all changes, or NULL if no ACL changes. The ignored files count too. */
+static AclStates *read_acl_states(const struct admin *a, const GPtrArray *differences)
+{
+    g_autoptr(GArray) changes = g_array_new(FALSE, FALSE, sizeof(struct acl_file_change));
+    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < differences->len; i++) {
+        const struct difference *d = differences->pdata[i];
+        struct acl_file_change change = {.path = d->subject->path, .after = d->wanted ? d->wanted->acls : NULL};
+        if (d->subject->type != DEFINES_ACLS || !acl_resource_of(change.path, &change.resource))
+            continue;
+        change.resource.name = resource_real_name(&a->dialect, change.resource.name);
+        g_ptr_array_add(names, (char *)change.resource.name);
+        g_array_append_val(changes, change);
+    }
+    return changes->len > 0 ? acl_states_of_all(a, changes) : NULL;
 }
 
 static void add_edit(void *key, void *value, void *edits)
@@ -241,6 +260,7 @@ void changes_preview(struct changes *changes, struct complaints *c)
     g_array_set_clear_func(changes->topics, clear_topic);
     changes->by_topic = g_hash_table_new(g_str_hash, g_str_equal);
     acl_order_init(&changes->acls, changes->differences);
+    g_autoptr(AclStates) acl_states = write.acl_states = read_acl_states(&a, changes->differences);
     for (guint i = 0; i < changes->differences->len; i++) {
         struct difference *d = changes->differences->pdata[i];
         if (d->kind == KIND_MANUAL)

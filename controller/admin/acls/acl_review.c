@@ -4,10 +4,11 @@
 #include <string.h>
 #include "controller/admin/confirm/review.h"
 #include "controller/admin/reread.h"
-#include "controller/config/node_name.h"
+#include "controller/kafka/acl_host.h"
 #include "controller/kafka/lookup.h"
 #include "controller/readers/settings.h"
 #include "fs/base/text.h"
+#include "fs/tree/file_name.h"
 
 #define ALLOW_EVERYONE "allow.everyone.if.no.acl.found"
 
@@ -41,42 +42,108 @@ static bool cluster_denies_by_default(const struct admin *a)
     return brokers->len > 0;
 }
 
-static bool has_acls(const struct admin *a, int8_t type, int8_t pattern, const char *name)
+static bool allows_everyone(const AclModel *m, const struct acl_resource *r)
 {
-    g_autofree char *node = a->dialect.escaped_names ? resource_node_name(name) : g_strdup(name);
-    g_autofree char *path = acl_path(&(struct acl_resource){type, pattern, node});
-    if (!path || !mirror_exists(a->mirror, path) || query_reread(a->write->query, path, NULL) != 0)
-        return false;
-    g_autoptr(Bytes) data = lookup_data(a->mirror, path);
-    g_autoptr(GArray) acls = acls_decode(data);
-    return acls->len > 0;
-}
-
-static bool has_wildcard_or_prefixed_acls(const struct admin *a, const struct acl_resource *r)
-{
-    g_autofree char *name = resource_real_name(&a->dialect, r->name);
-    bool is_wildcard = r->pattern == PATTERN_LITERAL && strcmp(name, "*") == 0;
-    if (has_acls(a, r->type, PATTERN_LITERAL, "*"))
-        return true;
-    for (size_t len = strlen(name); !is_wildcard && len > 0; len--) {
-        name[len] = '\0';
-        if (has_acls(a, r->type, PATTERN_PREFIXED, name))
-            return true;
+    FOREACH_OPERATION (operation, acl_operations_of(r->type)) {
+        const struct acl_question q = {*r, ACL_ANY_PRINCIPAL, ACL_ANY_HOST, operation};
+        if (acl_model_decide(m, &q).permission != ACL_ALLOW)
+            return false;
     }
-    return false;
+    return true;
 }
 
-static bool allows_everyone(const GArray *acls)
+/* Returns whether the first entries of a file may lock out users who have had access without any ACL. */
+static bool may_lock_out(const struct admin *a, const AclStates *s, const struct acl_resource *r)
 {
-    enum { OPERATION_ALL = 2 };
-    return acls_contain(acls, &(struct acl){(char *)"User:*", (char *)"*", OPERATION_ALL, ACL_ALLOW});
+    g_autoptr(GPtrArray) files = acl_model_files(s->before, r, /* also_narrower= */ false);
+    bool had_acls = files->len > 0 && !s->why_incomplete;
+    return !had_acls && !allows_everyone(s->after, r) && !cluster_denies_by_default(a);
 }
 
-/* Returns whether the first entries of a resource may lock out users who have had access without any ACL. */
-static bool may_lock_out(const struct admin *a, const struct acl_resource *r, const GArray *after)
+/* ---- entries that do not have their effect ---- */
+
+struct acl_preview {
+    struct review *review;
+    const struct acl_file_change *change;
+    const AclStates *states; /* NULL if nobody will see the preview */
+    GHashTable *named_files; /* The set of the files (struct acl_file *) that the preview has named so far. */
+    struct plan *plan;
+};
+
+/* Returns the files (struct acl_file *) whose entries still decide for `permission` where the entry applies. */
+static GPtrArray *opposing_files(const struct acl_preview *p, const struct acl *acl, int8_t permission)
 {
-    return !allows_everyone(after) && !has_wildcard_or_prefixed_acls(a, r) && !cluster_denies_by_default(a);
+    const struct acl_question scope = {p->change->resource, acl->principal, acl->host, 0};
+    /* A new Allow is also meant to give the operations that it implies, whereas other changes concern only their own.
+     */
+    bool is_new_allow = acl->permission == ACL_ALLOW && permission == ACL_DENY;
+    unsigned operations = acl_covered_operations(acl->operation, is_new_allow ? ACL_ALLOW : ACL_DENY);
+    g_autoptr(GArray) overlaps = acl_model_overlaps(
+            p->states->after, &scope, operations & acl_operations_of(scope.resource.type), permission);
+    GPtrArray *files = g_ptr_array_new();
+    const struct acl_file *last = NULL;
+    for (guint i = 0; i < overlaps->len; i++) {
+        const struct acl_overlap *o = &g_array_index(overlaps, struct acl_overlap, i);
+        if (o->file == last || acl_model_decide(p->states->after, &o->question).permission != permission)
+            continue;
+        last = o->file;
+        g_ptr_array_add(files, (void *)last);
+    }
+    return files;
 }
+
+static bool is_wholly_opposed(const struct acl_preview *p, const struct acl *acl, int8_t permission)
+{
+    struct acl_question q = {p->change->resource, acl->principal, acl->host, 0};
+    FOREACH_OPERATION (
+            operation, acl_covered_operations(acl->operation, ACL_DENY) & acl_operations_of(q.resource.type)) {
+        q.operation = operation;
+        if (acl_model_decide(p->states->after, &q).permission != permission)
+            return false;
+    }
+    return true;
+}
+
+/* Appends the names of the files. The whole preview names at most five different files, and counts the others. */
+static void append_files(const struct acl_preview *p, const GPtrArray *files, GString *out)
+{
+    enum { MAX_FILES = 5 };
+    guint named = 0;
+    for (guint i = 0; i < files->len; i++) {
+        const struct acl_file *file = files->pdata[i];
+        if (g_hash_table_size(p->named_files) >= MAX_FILES && !g_hash_table_contains(p->named_files, file))
+            continue;
+        g_hash_table_add(p->named_files, (void *)file);
+        g_autofree char *name = name_encode_path(file->path + 1);
+        g_string_append_printf(out, "%s%s", named++ > 0 ? ", " : "", name);
+    }
+    guint rest = files->len - named;
+    if (rest > 0)
+        g_string_append_printf(out, "%s%u more file%s", named > 0 ? " and " : "", rest, rest == 1 ? "" : "s");
+}
+
+/* Appends to `clause` which files still decide for `permission`, although the change of the entry aims at the opposite.
+ * If they are gone when the write is confirmed, it gets a warning, but is not discarded. Otherwise it would be
+ * impossible to confirm two removals that each name the other's file. */
+static void append_opposition(const struct acl_preview *p, const struct acl *acl, int8_t permission, GString *clause)
+{
+    const char *state = permission == ACL_ALLOW ? "allowed" : "denied";
+    g_autoptr(GPtrArray) files = opposing_files(p, acl, permission);
+    bool is_whole = files->len > 0 && is_wholly_opposed(p, acl, permission);
+    g_autofree char *term = g_strdup_printf("whether other entries undo that %s", clause->str);
+    bool was_whole = review_has_term(p->review->confirmed, term);
+    if (is_whole && (was_whole || !p->review->confirmed))
+        review_bind(p->review, term, "they do");
+    if (was_whole && !is_whole)
+        plan_warn(p->plan, "%s, and other entries have changed since the preview, which said \"still %s\"", clause->str,
+                state);
+    if (files->len == 0)
+        return;
+    g_string_append_printf(clause, ", but is %sstill %s by ", is_whole ? "" : "in part ", state);
+    append_files(p, files, clause);
+}
+
+/* ---- the text ---- */
 
 static char *entry_text(const struct acl *acl, const char *verb)
 {
@@ -86,8 +153,7 @@ static char *entry_text(const struct acl *acl, const char *verb)
 
 /* Adds to the preview the entries of `side` that `other` lacks, and returns their number. The facts that a confirmation
  * compares are noted entry by entry, because brokers list entries in any order. */
-static guint describe_entries(
-        struct review *review, const char *path, const GArray *side, const GArray *other, bool is_old)
+static guint describe_entries(const struct acl_preview *p, const GArray *side, const GArray *other, bool is_old)
 {
     guint changed = 0;
     for (guint i = 0; i < side->len; i++) {
@@ -96,61 +162,61 @@ static guint describe_entries(
         if (stays && !is_old)
             continue;
         g_autofree char *entry = entry_text(acl, denies ? "is denied" : "is allowed");
-        g_autofree char *term = g_strdup_printf("whether %s in %s", entry, path + 1);
+        g_autofree char *term = g_strdup_printf("whether %s in %s", entry, p->change->path + 1);
+        review_bind(p->review, term, "%d %d", is_old, stays);
+        if (stays)
+            continue;
         g_autofree char *gone = entry_text(acl, denies ? "is no longer denied" : "loses");
-        review_bind(review, term, "%d %d", is_old, stays);
-        if (!stays)
-            (is_old || denies ? review_loss : review_change)(review, "%s", is_old ? gone : entry);
-        changed += !stays;
+        g_autoptr(GString) clause = g_string_new(is_old ? gone : entry);
+        bool takes_access = is_old != denies;
+        if (p->states)
+            append_opposition(p, acl, takes_access ? ACL_ALLOW : ACL_DENY, clause);
+        (is_old || denies ? review_loss : review_change)(p->review, "%s", clause->str);
+        changed++;
     }
     return changed;
 }
 
-/* Returns whether an Allow entry covers the operation. In Kafka, Read, Write, Delete and Alter imply Describe, and
- * AlterConfigs implies DescribeConfigs. */
-static bool allows_operation(const GArray *acls, const char *operation)
+/* Returns the set of the operations that some entry allows on any name of the resource. */
+static unsigned allowed_operations(const AclModel *m, const struct acl_resource *r)
 {
-    static const char *const with_describe[] = {"Read", "Write", "Delete", "Alter", NULL};
-    for (guint i = 0; i < acls->len; i++) {
-        const struct acl *acl = &g_array_index(acls, struct acl, i);
-        const char *name = acl_operation_name(acl->operation);
-        if (acl->permission != ACL_ALLOW || !name)
-            continue;
-        if (strcmp(name, operation) == 0 || strcmp(name, "All") == 0 ||
-                (strcmp(operation, "Describe") == 0 && g_strv_contains(with_describe, name)) ||
-                (strcmp(operation, "DescribeConfigs") == 0 && strcmp(name, "AlterConfigs") == 0))
-            return true;
-    }
-    return false;
+    g_autoptr(GPtrArray) files = acl_model_files(m, r, /* also_narrower= */ true);
+    unsigned operations = 0;
+    for (guint i = 0; i < files->len; i++)
+        operations |= ((const struct acl_file *)files->pdata[i])->operations[ACL_ALLOW];
+    return operations;
 }
 
-/* Returns the operations that lose their last Allow entry, joined by "or". The caller frees the text. */
-static char *operations_lost(const GArray *before, const GArray *after)
+/* Returns the operations that lose their last Allow entry in all files, joined by "or". The caller frees the text. */
+static char *operations_lost(const struct acl_preview *p)
 {
-    g_autoptr(GHashTable) lost = g_hash_table_new(g_str_hash, g_str_equal);
-    for (guint i = 0; i < before->len; i++) {
-        const struct acl *acl = &g_array_index(before, struct acl, i);
-        const char *name = acl_operation_name(acl->operation);
-        if (acl->permission == ACL_ALLOW && name && !allows_operation(after, name))
-            g_hash_table_add(lost, (char *)name);
+    if (!p->states || p->states->why_incomplete)
+        return g_strdup("");
+    const unsigned allowed = allowed_operations(p->states->after, &p->change->resource);
+    unsigned lost = 0;
+    for (guint i = 0; i < p->change->before->len; i++) {
+        const struct acl *acl = &g_array_index(p->change->before, struct acl, i);
+        if (acl->permission == ACL_ALLOW)
+            lost |= OPERATION_BIT(acl->operation);
     }
-    if (after->len == 0 && g_hash_table_contains(lost, "All"))
+    if (allowed == 0 && (lost & OPERATION_BIT(OPERATION_ALL)))
         return g_strdup("anything");
-    g_autoptr(GPtrArray) names = text_sorted_keys(lost);
-    g_ptr_array_add(names, NULL);
-    return g_strjoinv(" or ", (char **)names->pdata);
+    if (p->change->resource.type == ACL_RESOURCE_TOPIC) /* An entry of Cluster can also allow to create a topic. */
+        lost &= ~OPERATION_BIT(OPERATION_CREATE);
+    return acl_operation_names(lost & ~allowed, " or ");
 }
 
 /* Adds all resulting entries to the preview. A program that writes line by line may have stopped when this write was
  * held, before a later line that would have replaced a removed entry. */
-static void describe_result(struct review *review, const GArray *before, const GArray *after)
+static void describe_result(const struct acl_preview *p)
 {
+    const GArray *after = p->change->after;
     g_autoptr(GPtrArray) lines = g_ptr_array_new_with_free_func(g_free);
     for (guint i = 0; i < after->len; i++)
         g_ptr_array_add(lines, acl_line(&g_array_index(after, struct acl, i)));
     g_ptr_array_sort(lines, text_compare);
     g_ptr_array_add(lines, NULL);
-    g_autofree char *lost = operations_lost(before, after), *list = g_strjoinv(", ", (char **)lines->pdata);
+    g_autofree char *lost = operations_lost(p), *list = g_strjoinv(", ", (char **)lines->pdata);
     g_autoptr(GString) text = g_string_new("afterwards ");
     if (*lost)
         g_string_append_printf(text, "no entry allows %s, and ", lost);
@@ -158,23 +224,46 @@ static void describe_result(struct review *review, const GArray *before, const G
         g_string_append(text, "the file has no entries");
     else
         g_string_append_printf(text, "the file has %u entr%s: %s", after->len, after->len == 1 ? "y" : "ies", list);
-    review_result(review, "%s", text->str);
+    review_result(p->review, "%s", text->str);
 }
 
-void acl_review(const struct admin *a, const struct acl_resource *r, const GArray *before, const GArray *after)
+/* Returns whether the write only adds Allow entries to a file that has entries. Plain -o confirm never holds that. */
+static bool only_adds_allows(const struct acl_file_change *change)
 {
-    g_autofree char *path = acl_path(r), *term = g_strconcat("the number of entries in ", path + 1, NULL);
-    review_claim(a->write->review, path, NULL);
-    review_bind(a->write->review, term, "%u", before->len);
-    guint removed = describe_entries(a->write->review, path, before, after, /* is_old= */ true);
-    guint added = describe_entries(a->write->review, path, after, before, /* is_old= */ false);
-    if (removed + added > 2)
-        review_lead(a->write->review, "removes %u and adds %u entries", removed, added);
-    if (before->len == 0 && after->len > 0 && may_lock_out(a, r, after)) {
-        review_loss(a->write->review,
-                "as the first ACL of this resource, it locks all other users out if " ALLOW_EVERYONE
-                " is true, which it may be");
-        review_bind(a->write->review, "whether it locks other users out", "it may");
+    guint kept = 0;
+    for (guint i = 0; i < change->after->len; i++) {
+        const struct acl *acl = &g_array_index(change->after, struct acl, i);
+        bool is_old = acls_contain(change->before, acl);
+        if (!is_old && acl->permission == ACL_DENY)
+            return false;
+        kept += is_old;
     }
-    describe_result(a->write->review, before, after);
+    return kept > 0 && kept == change->before->len;
+}
+
+void acl_review(const struct admin *a, const struct acl_file_change *change, struct plan *plan)
+{
+    struct review *review = a->write->review;
+    bool may_be_shown = review->mode == CONFIRM_ALL || !only_adds_allows(change);
+    g_autoptr(AclStates) states = may_be_shown ? acl_states_of_change(a, change) : NULL;
+    g_autoptr(GHashTable) named_files = g_hash_table_new(NULL, NULL);
+    const struct acl_preview p = {review, change, states, named_files, plan};
+    g_autofree char *term = g_strconcat("the number of entries in ", change->path + 1, NULL);
+    review_claim(review, change->path, NULL);
+    review_bind(review, term, "%u", change->before->len);
+    guint removed = describe_entries(&p, change->before, change->after, /* is_old= */ true);
+    guint added = describe_entries(&p, change->after, change->before, /* is_old= */ false);
+    if (removed + added > 2)
+        review_lead(review, "removes %u and adds %u entries", removed, added);
+    if (states && change->before->len == 0 && added > 0 && may_lock_out(a, states, &change->resource)) {
+        review_loss(review, "as the first ACL of this resource, it locks all other users out if " ALLOW_EVERYONE
+                            " is true, which it may be");
+        review_bind(review, "whether it locks other users out", "it may");
+    }
+    if (states && states->why_incomplete && removed + added > 0) {
+        review_doubt(review, states->why_incomplete);
+        review_result(
+                review, "it is unknown whether other entries still allow or deny this: %s", states->why_incomplete);
+    }
+    describe_result(&p);
 }

@@ -3,6 +3,7 @@
 #include <string.h>
 #include "controller/admin/acls/acl_advice.h"
 #include "controller/admin/acls/acl_batch.h"
+#include "controller/admin/acls/acl_checks.h"
 #include "controller/admin/acls/acl_numbers.h"
 #include "controller/admin/acls/acl_review.h"
 #include "controller/admin/last_reads.h"
@@ -14,7 +15,6 @@
 #include "fs/base/text.h"
 #include "fs/tree/file_name.h"
 
-#define LAST_ENTRY "the last entry was removed, which opens the resource if allow.everyone.if.no.acl.found is set"
 #define REMOVE "--remove --force"
 
 struct acl_update {
@@ -171,8 +171,6 @@ static void check_single_entry_changes(const struct acl_update *u, struct plan *
                 text_clip(line));
         return;
     }
-    if (u->before->len > 0 && u->after->len == 0)
-        plan_warn(plan, LAST_ENTRY);
     if (has_same_entries(u))
         plan->type = PLAN_NOTHING;
 }
@@ -327,6 +325,11 @@ bool admin_refuse_acl_resource(
     return adds;
 }
 
+static struct acl_file_change change_of(const struct acl_update *u)
+{
+    return (struct acl_file_change){{u->resource->type, u->resource->pattern, u->name}, u->path, u->before, u->after};
+}
+
 static void prepare(const struct admin *a, void *state, struct plan *plan)
 {
     struct acl_update *u = state;
@@ -354,8 +357,11 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         plan->type = PLAN_NOTHING;
     if (!(a->checks_writes || u->op->expected) || u->op->temporary || plan->type != PLAN_TXN)
         return;
-    acl_warn_of_unmatched(
-            &(struct acl_resource){u->resource->type, u->resource->pattern, u->name}, u->before, u->after, plan);
+    const struct acl_file_change change = change_of(u);
+    if (u->op->expected || a->write->review)
+        acl_warn_of_last_entry(a, &change, plan);
+    acl_warn_of_unmatched(&change.resource, u->before, u->after, plan);
+    acl_warn_of_own_loss(a, &change, plan);
     warn_of_reverts(a, u, plan);
     if (!u->op->expected && !review_is_preview(a->write->review)) /* A preview already lists dropped entries. */
         acl_warn_of_dropped(u->before, u->after, plan);
@@ -364,6 +370,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         if (!acls_contain(u->before, acl) && !writer_refuse_overlong(acl->principal, "a principal", plan))
             writer_refuse_overlong(acl->host, "a host", plan);
     }
+    acl_check_hosts(a, &change, plan);
 }
 
 static void guard(const struct admin *a, void *state, struct plan *plan)
@@ -385,11 +392,8 @@ static void guard(const struct admin *a, void *state, struct plan *plan)
 
 static void review(const struct admin *a, void *state, struct plan *plan)
 {
-    const struct acl_update *u = state;
-    acl_review(a, u->resource, u->before, u->after);
-    /* Without the guard, writing a whole value or removing the file can also drop the last entry. */
-    if (u->before->len > 0 && u->after->len == 0)
-        plan_warn(plan, LAST_ENTRY);
+    const struct acl_file_change change = change_of(state);
+    acl_review(a, &change, plan);
 }
 
 /* ---- as znodes ---- */
