@@ -64,6 +64,7 @@ void edit_free(struct edit *e)
     bytes_unref(e->shown);
     g_free(e->reason);
     g_clear_pointer(&e->restoration.paths, g_ptr_array_unref);
+    g_free(e->restoration.names);
     g_free(e->restoration.lost_value);
     inode_unref(e->inode);
     handle_unref(e->handle);

@@ -66,6 +66,8 @@ struct restoration {
     guint next;
     bool has_restored_target, has_timed_out;
     unsigned others, failed;
+    char *names; /* of the other restored files that no line has named yet; may be NULL */
+    bool has_logged_names;
     char *lost_value; /* of the written file, if that was not restored; may be NULL */
 };
 

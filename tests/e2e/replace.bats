@@ -146,7 +146,23 @@ for file in A, T, Z:
 assert save(A, NEW) is None
 assert save(T, BAD) == "EINVAL"
 assert [open(file).read().strip() for file in (Z, T, A)] == [OLD, OLD, NEW]'
-    reason 'old value was restored; 1 other file that the program had removed was restored; the write'
+    reason "old value was restored; 1 other file that the program had removed was restored: /$Z; the write"
+}
+
+@test "the reason names each of many restored files, quoted and printable, and keeps its cause" {
+    hosted noguard
+    acl=$(acls 'User:x Allow')
+    for name in "it's, odd" $'a\342\200\256b' $(printf '%0240d ' {1..300}); do
+        echo "$acl" >"kafka-acl/Topic/$name"
+    done
+    begin_command
+    one_process '
+for name in os.listdir("kafka-acl/Topic"): os.remove("kafka-acl/Topic/" + name)
+os.remove(T)
+assert save(T, BAD) == "EINVAL"'
+    reason '302 other files that the program had removed were restored: /kafka-acl/Topic/0'
+    reason "'/kafka-acl/Topic/a\xe2\x80\xaeb', '/kafka-acl/Topic/it'\''s, odd' and those in the warnings above; the write failed: Invalid"
+    is "$(reasons | grep 'were restored' | grep -oE '/kafka-acl/Topic/[0-9]{240}' | sort -u | wc -l)" 300
 }
 
 # bats test_tags=slow
@@ -159,10 +175,10 @@ assert [open(file).read().strip() for file in (Z, T, A)] == [OLD, OLD, NEW]'
 @test "what another client has written since the removal stays" {
     live write
     one_process '
-os.remove(A), os.remove(T)
+os.remove(A), os.remove(T), os.remove(Z)
 save(f"{H}/{A}", NEW), open(f"{H}/.state/settled").read()
 assert save(T, BAD) == "EINVAL"'
-    reason '1 removed file could not be restored'
+    reason "had removed was restored: /$Z; 1 removed file could not be restored"
     grep "/$A: .* not restored: the file has been written since" .state/errors
     has $A "$NEW"
     has $T "$OLD"
@@ -235,7 +251,7 @@ assert save(T, "{]") == "EINVAL"'
     for first in $A config/clients/new; do
         patch_of "$first" "$BAD" $T "$NEW" $Z ''
         run ! git apply "$W/patch"
-        reason '2 other files that the program had removed were restored'
+        reason '2 other files that the program had removed were restored: /config/topics/'
         is "$(cat $A $T $Z)" "$(printf '%s\n' "$PROTECTED" "$OLD" "$OLD")"
     done
 }

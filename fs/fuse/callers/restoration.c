@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include "fs/base/text.h"
 #include "fs/fuse/callers/edits.h"
 #include "fs/tree/path.h"
 
@@ -50,6 +51,20 @@ const char *restoration_next(struct edit *e, bool only_target, struct removed_fi
     return NULL;
 }
 
+/* The journal cuts a very long line, so a long list of names continues in another one. */
+static void note_other_file(struct edit *e, const char *path)
+{
+    enum { MAX_NAMES_BYTES = 4000 };
+    struct restoration *r = &e->restoration;
+    g_autofree char *earlier = r->names, *name = text_shell_word(path);
+    bool is_full = earlier && strlen(earlier) + strlen(name) > MAX_NAMES_BYTES;
+    if (is_full)
+        journal_error(e->mount->errors, 0, edit_target(e), "these removed files were restored: %s", earlier);
+    r->has_logged_names |= is_full;
+    r->names = earlier && !is_full ? g_strconcat(earlier, ", ", name, NULL) : g_strdup(name);
+    r->others++;
+}
+
 void restoration_note(struct edit *e, const struct edit *done)
 {
     struct restoration *r = &e->restoration;
@@ -64,21 +79,23 @@ void restoration_note(struct edit *e, const struct edit *done)
     if (strcmp(done->path, edit_target(e)) == 0)
         r->has_restored_target = true;
     else
-        r->others++;
+        note_other_file(e, done->path);
 }
 
 char *restoration_summary(const struct edit *e)
 {
     const struct restoration *r = &e->restoration;
     GString *text = g_string_new(NULL);
-    const char *target =
-            e->plan.of_source && e->path && !path_is_under(e->path, edit_target(e)) ? "the target" : "this file";
+    bool is_about_source = e->plan.of_source && e->path && !path_is_under(e->path, edit_target(e));
+    g_autofree char *name = text_shell_word(edit_target(e));
+    g_autofree char *target = is_about_source ? g_strconcat("the target ", name, NULL) : g_strdup("this file");
     if (r->has_restored_target)
         g_string_append_printf(text, "the program had removed %s, so its old value was restored; ", target);
     if (r->others == 1)
-        g_string_append(text, "1 other file that the program had removed was restored; ");
+        g_string_append_printf(text, "1 other file that the program had removed was restored: %s; ", r->names);
     else if (r->others > 1)
-        g_string_append_printf(text, "%u other files that the program had removed were restored; ", r->others);
+        g_string_append_printf(text, "%u other files that the program had removed were restored: %s%s; ", r->others,
+                r->names, r->has_logged_names ? " and those in the warnings above" : "");
     if (r->failed > 0)
         g_string_append_printf(text, "%u removed file%s could not be restored%s; ", r->failed,
                 r->failed == 1 ? "" : "s", r->has_timed_out ? " (.state/undo has the old values)" : "");
