@@ -105,6 +105,7 @@ struct edit {
     /* ---- set by the files of callers/ ---- */
     struct process_history *waiting_process; /* may be NULL */
     uint64_t topic;                          /* as in struct operation */
+    int64_t began_ms;                        /* as in struct operation */
     struct restoration restoration;
 
     /* ---- set by edit.c ---- */

@@ -52,6 +52,7 @@ struct handle {
     pid_t flushed_by;         /* taken at a close: who closed the untouched handle last */
     struct requester writer;  /* who has written last, or else opened it for writing */
     char *restored;           /* restoration_summary(), for the reasons of repeated writes too; may be NULL */
+    int64_t dry_run_began_ms; /* A write that follows successful dry runs has begun with the first of them. */
     bool awaits_last_close;   /* a close has left the last line unapplied, because more of it could come */
 
     /* ---- learned early, because a close cannot ask /proc (writer.h) ---- */

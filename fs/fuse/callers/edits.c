@@ -26,6 +26,7 @@ struct operation callers_describe_edit(const struct edit *e)
     op.file.is_directory = e->type == REQ_MKDIR;
     op.value = e->value;
     op.topic = e->topic;
+    op.began_ms = e->began_ms;
     op.old_value = e->is_restorable && e->plan.fresh_value ? e->plan.fresh_value : e->shown;
     op.is_dry_run = e->request.dry_run;
     return op;
@@ -40,15 +41,28 @@ void callers_begin_edit(struct edit *e)
         e->topic = mount_topic_of(op.mount, op.file.path);
     struct history *h = callers_lock(e->mount);
     e->waiting_process = history_find_process(h, &op);
-    if (e->waiting_process)
+    if (e->waiting_process) {
         history_begin_wait(h, e->waiting_process);
+        bool follows_dry_run = e->handle && e->handle->dry_run_began_ms != 0;
+        e->began_ms = follows_dry_run ? e->handle->dry_run_began_ms : history_real_clock(h, e->waiting_process);
+    }
     callers_unlock(e->mount, &op);
+}
+
+void callers_count_question(const struct edit *e, int difference)
+{
+    if (!e->waiting_process)
+        return;
+    history_count_question(callers_lock(e->mount), e->waiting_process, difference);
+    callers_unlock(e->mount, NULL);
 }
 
 void callers_end_edit(struct edit *e)
 {
     if (!e->waiting_process)
         return;
+    if (e->handle)
+        e->handle->dry_run_began_ms = e->request.dry_run && e->err == 0 ? e->began_ms : 0;
     history_end_wait(callers_lock(e->mount), e->waiting_process);
     callers_unlock(e->mount, NULL);
 }

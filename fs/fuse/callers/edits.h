@@ -1,5 +1,5 @@
 #pragma once
-/* Describes edits to the rules, and enters the outcome of each one into the history. For edit.c, on any thread. */
+/* Describes edits to the rules, and enters the outcome of each one into the history. Any thread. */
 #include "fs/fuse/callers/callers.h"
 #include "fs/fuse/edit.h"
 
@@ -9,6 +9,8 @@ struct operation callers_describe_edit(const struct edit *e);
 /* Between these two calls, the caller's time does not count. */
 void callers_begin_edit(struct edit *e);
 void callers_end_edit(struct edit *e);
+/* Call it with 1 when the edit begins to wait at a question, which includes waiting for its turn, and then with -1. */
+void callers_count_question(const struct edit *e, int difference);
 void callers_note_step(const struct edit *e);
 /* With --wait, the cluster has acted on the edit. */
 void callers_note_work(const struct edit *e);

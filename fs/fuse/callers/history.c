@@ -64,9 +64,15 @@ static int64_t clock_of(const struct history *h, const struct process_history *p
     return p->clock_ms + (p->waits > 0 ? 0 : h->now_ms - p->active_ms);
 }
 
+int64_t history_real_clock(const struct history *h, const struct process_history *p)
+{
+    return p->real_clock_ms + (p->questions > 0 ? 0 : h->now_ms - p->active_ms);
+}
+
 static void mark_active(const struct history *h, struct process_history *p)
 {
     p->clock_ms = clock_of(h, p);
+    p->real_clock_ms = history_real_clock(h, p);
     p->active_ms = h->now_ms;
 }
 
@@ -184,6 +190,12 @@ void history_end_wait(struct history *h, struct process_history *p)
     p->waits--;
 }
 
+void history_count_question(struct history *h, struct process_history *p, int difference)
+{
+    mark_active(h, p);
+    p->questions += difference;
+}
+
 /* ---- entries ---- */
 
 int64_t history_age_ms(const struct history *h, const struct history_entry *e)
@@ -224,6 +236,7 @@ void history_renew(struct history *h, struct history_entry *e)
 {
     mark_active(h, e->process);
     e->at_ms = clock_of(h, e->process);
+    e->real_at_ms = history_real_clock(h, e->process);
     g_queue_unlink(&h->entries, &e->link);
     g_queue_push_tail_link(&h->entries, &e->link);
 }

@@ -9,8 +9,9 @@
  *   - when the history is full, oldest first.
  *
  * Each process has a clock of its own, which stands still while it waits for a change. So a slow cluster, or a question
- * of -i, does not use the time up. One user's callers that cannot be identified count as one process, and get no
- * lasting entry.
+ * of -i, does not use the time up. Its threads can keep that clock stopped for ever, so it also has a real clock, which
+ * stands still only while it waits at a question. One user's callers that cannot be identified count as one process,
+ * and get no lasting entry.
  *
  * Pure. The caller provides the lock.
  */
@@ -43,6 +44,7 @@ struct history_entry {
     /* ---- set by history.c ---- */
     struct process_history *process;
     int64_t at_ms;            /* on the clock of the process */
+    int64_t real_at_ms;       /* on its real clock */
     enum removal_state state; /* of an unlink */
     GList link;
 };
@@ -73,8 +75,8 @@ struct process_history {
     struct command command;
     GHashTable *entries; /* a set of struct history_entry */
     GHashTable *threads; /* thread id -> struct thread_history */
-    unsigned waits;
-    int64_t clock_ms; /* the time on its clock at `active_ms` */
+    unsigned waits, questions;
+    int64_t clock_ms, real_clock_ms; /* the times on its clocks at `active_ms` */
     int64_t active_ms, verified_ms;
 };
 
@@ -95,6 +97,9 @@ const struct command *history_command(struct history *h, struct operation *op);
 /* Between these two calls, the clock of the process stands still and the pointer stays valid. */
 void history_begin_wait(struct history *h, struct process_history *p);
 void history_end_wait(struct history *h, struct process_history *p);
+/* During a wait, adds 1 or -1 to the number of its changes that wait at a question. */
+void history_count_question(struct history *h, struct process_history *p, int difference);
+int64_t history_real_clock(const struct history *h, const struct process_history *p);
 
 /* ---- entries; a pointer is valid until the next history_set_time() ---- */
 

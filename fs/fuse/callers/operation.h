@@ -96,6 +96,7 @@ struct operation {
     bool has_created, has_emptied;
     bool is_redirection; /* A duplicate of the descriptor was closed before a write, as a shell does it. */
     uint64_t topic;      /* policy.topic_of when the change began */
+    int64_t began_ms;    /* history_real_clock() when the change began, or 0 */
     bool is_dry_run;
     bool was_skipped; /* See RULING_PRETEND_IF_REFUSED. */
 

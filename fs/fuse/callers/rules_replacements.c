@@ -5,7 +5,7 @@
 #include "fs/fuse/callers/rule.h"
 #include "fs/tree/path.h"
 
-enum { CLEANUP_MS = 1000 };
+enum { CLEANUP_MS = 1000, MAX_REAL_AGE_MS = 15000 };
 
 /* A shell removes no file itself. So among callers that cannot be identified, it is known not to be the remover. */
 static struct history_entry *removal_of(struct history *h, struct operation *op, const char *path)
@@ -17,6 +17,18 @@ static struct history_entry *recent_removal_of(struct history *h, struct operati
 {
     struct history_entry *removal = removal_of(h, op, path);
     return removal && history_age_ms(h, removal) <= HISTORY_RECENT_MS ? removal : NULL;
+}
+
+/* The real age of a removal counts up to the start of the write, so that a slow write does not lose the old value. A
+ * held removal has no such limit, because discarding it changes nothing in the cluster. */
+static struct history_entry *undoable_removal_of(struct history *h, struct operation *op, const char *path)
+{
+    struct history_entry *removal = recent_removal_of(h, op, path);
+    if (!removal || removal->state != REMOVAL_DONE)
+        return removal;
+    bool precedes_write = removal->real_at_ms <= op->began_ms;
+    int64_t until_ms = precedes_write ? op->began_ms : history_real_clock(h, removal->process);
+    return until_ms - removal->real_at_ms <= MAX_REAL_AGE_MS ? removal : NULL;
 }
 
 static bool is_restored(const struct history_entry *removal)
@@ -53,7 +65,9 @@ void note_change_for_replacements(struct history *h, struct operation *op, enum 
 
 enum removal_state rules_removal(struct history *h, struct operation *op)
 {
-    const struct history_entry *removal = recent_removal_of(h, op, op->file.path);
+    /* A close must report an incomplete value even if it is too late to restore the file, or mv removes its source. */
+    const struct history_entry *removal = op->type == OPERATION_CLOSE ? recent_removal_of(h, op, op->file.path)
+                                                                      : undoable_removal_of(h, op, op->file.path);
     return removal ? removal->state : REMOVAL_NONE;
 }
 
@@ -130,7 +144,7 @@ static bool writes_temporary_of_removed(struct history *h, struct operation *op)
     if (!suffix)
         return false;
     g_autofree char *original = g_strndup(path, (size_t)(suffix - path));
-    return recent_removal_of(h, op, original) && !op->mount->policy->name_in_use(op->mount->mirror, path);
+    return undoable_removal_of(h, op, original) && !op->mount->policy->name_in_use(op->mount->mirror, path);
 }
 
 void rule_failed_replacement(struct history *h, struct operation *op, struct ruling *r)
@@ -138,7 +152,7 @@ void rule_failed_replacement(struct history *h, struct operation *op, struct rul
     const struct process_history *p = history_find_process(h, op);
     if (!p)
         return;
-    bool has_removed_target = recent_removal_of(h, op, op->file.path) && operation_is_on(op, PATH_RESTORED);
+    bool has_removed_target = undoable_removal_of(h, op, op->file.path) && operation_is_on(op, PATH_RESTORED);
     /* git stops at any failure in its work tree. In its own directory, it only tries whether links work. */
     bool stops_git =
             p->command.git != GIT_NONE && (op->type == OPERATION_FAILED_WRITE || operation_is_on(op, PATH_MANAGED));
@@ -160,7 +174,7 @@ void rule_hard_link(struct history *h, struct operation *op, struct ruling *r)
 
 bool rules_take_removal(struct history *h, struct operation *op, const char *path, struct removed_file *ret)
 {
-    struct history_entry *removal = recent_removal_of(h, op, path);
+    struct history_entry *removal = undoable_removal_of(h, op, path);
     enum removal_state state = removal ? removal->state : REMOVAL_NONE;
     bool is_due = state == REMOVAL_DONE || state == REMOVAL_HELD || state == REMOVAL_HELD_PRETENDED;
     /* A second attempt has nothing to undo, but can be followed by a cleanup like the first. */

@@ -19,12 +19,17 @@ struct step {
     const char *path, *value;
     const char *restores; /* the paths that a failed write restores, joined by spaces */
     const char *reason;   /* a part of it; "" if there must be none */
-    bool is_missing, has_new_topic;
+    bool is_missing, has_new_topic, is_polled;
     enum system_call syscall;
     int flags;
     pid_t process, thread;
     uint64_t started;
-    int idle_ms, waits_ms;
+    int idle_ms;
+    int busy_ms;  /* Before the step, another thread of the process waits this long for the cluster. */
+    int waits_ms; /* The step itself waits this long. */
+    /* During both waits, so many threads of the process `asked` wait at a question. */
+    int questions;
+    pid_t asked;
 };
 
 struct row {
@@ -51,6 +56,20 @@ static const struct row rows[] = {
         {"a removal is final after five seconds", NULL,
                 {REMOVE(.path = A), REMOVE(.idle_ms = 1), FAIL(T, .idle_ms = 5000)}},
         {"waiting does not count", NULL, {REMOVE(), FAIL(T, .waits_ms = 60000), STAYS()}},
+        {"busy threads keep a removal for 15 seconds", NULL,
+                {REMOVE(.path = A), REMOVE(.busy_ms = 1), FAIL(T, .busy_ms = 15000)}},
+        {"a late failure on the removed file restores nothing", NULL,
+                {REMOVE(), REMOVE(.path = A, .busy_ms = 31000), FAIL("")}},
+        {"a slow write restores what was recent at its start", NULL,
+                {REMOVE(.path = A), REMOVE(), FAIL(T " " A, .busy_ms = 15000, .waits_ms = 28000)}},
+        {"a question does not count as real time", NULL,
+                {REMOVE(.path = A), REMOVE(.waits_ms = 60000, .questions = 1), FAIL(T " " A, .busy_ms = 15000)}},
+        {"two questions at once do not add time", NULL,
+                {REMOVE(.path = A), REMOVE(.busy_ms = 60000, .questions = 2), REMOVE(.busy_ms = 15001), FAIL(T)}},
+        {"nor does the question of another process", NULL,
+                {REMOVE(), FAIL("", .busy_ms = 15001, .questions = 1, .asked = OTHER)}},
+        {"a file that was removed long ago can still be created", NULL,
+                {REMOVE(), STEP(LOOKUP, PRETEND_ABSENT, .busy_ms = 31000, .is_polled = true)}},
         {"a removal ends with its topic", NULL,
                 {REMOVE(), REMOVE(.path = A, .has_new_topic = true), FAIL(A, .path = A)}},
         {"unidentified callers get only their file back, and can remove it", NULL,
@@ -102,7 +121,7 @@ static const struct row rows[] = {
 /* ---- the mount ---- */
 
 static uint64_t topic;
-static int64_t now_ms;
+static int64_t now_ms = 1;
 static bool have_all_ended;
 static struct bytes *old_value;
 static struct history *history;
@@ -178,6 +197,26 @@ static void assert_restores(struct operation *op, const char *expected)
     assert_string_equal(restored->str, expected);
 }
 
+static void wait_for(const struct step *s, struct operation *op, int ms)
+{
+    if (ms == 0)
+        return;
+    struct process_history *p = history_process(history, op);
+    struct process_history *asked =
+            s->asked ? history_process(history, &(struct operation){.facts.process = s->asked}) : p;
+    history_begin_wait(history, p);
+    for (int i = 0; i < s->questions; i++) {
+        history_begin_wait(history, asked);
+        history_count_question(history, asked, 1);
+    }
+    pass_time(ms);
+    for (int i = 0; i < s->questions; i++) {
+        history_count_question(history, asked, -1);
+        history_end_wait(history, asked);
+    }
+    history_end_wait(history, p);
+}
+
 static void play_step(const struct step *s, size_t number, char **arguments)
 {
     g_autoptr(Bytes) value = bytes_from_string(s->value ?: "new");
@@ -196,19 +235,18 @@ static void play_step(const struct step *s, size_t number, char **arguments)
             .thread = s->thread ?: process,
             .facts = {s->started, program, arguments, .process = process, .syscall = s->syscall,
                     .is_vim = program_is(program, PROGRAM_VIM)}};
+    mount.is_polled = s->is_polled;
     pass_time(s->idle_ms);
+    wait_for(s, &op, s->busy_ms);
     struct ruling r = rules_judge(history, &op);
     g_autofree char *reason = r.reason;
     if (r.type != s->ruling)
         fail_msg("step %zu: the ruling is %d, want %d", number, r.type, s->ruling);
     if (s->reason)
         assert_true(*s->reason ? reason && strstr(reason, s->reason) : !reason);
-    if (s->waits_ms > 0) {
-        struct process_history *p = history_process(history, &op);
-        history_begin_wait(history, p);
-        pass_time(s->waits_ms);
-        history_end_wait(history, p);
-    }
+    if (s->waits_ms > 0)
+        op.began_ms = history_real_clock(history, history_process(history, &op));
+    wait_for(s, &op, s->waits_ms);
     if (s->restores)
         assert_restores(&op, s->restores);
     if (s->type == OPERATION_WRITE || s->outcome != OUTCOME_VOID)
@@ -279,6 +317,17 @@ static void a_kept_file_counts_and_lasts_until_it_is_created_again(void **state)
     assert_null(history_find(history, &op, OPERATION_UNLINK, T));
 }
 
+/* A write that saw the removal would wait for a restoration that never comes. */
+static void only_a_close_sees_a_removal_that_is_too_old(void **state)
+{
+    struct operation op = {.type = OPERATION_WRITE, .file.path = T, .facts.process = 100};
+    history_note_removal(history, history_add(history, &op, OPERATION_UNLINK, T), ON_REMOVED);
+    wait_for(&(struct step){0}, &op, 15001);
+    assert_int_equal(rules_removal(history, &op), REMOVAL_NONE);
+    op.type = OPERATION_CLOSE;
+    assert_int_equal(rules_removal(history, &op), REMOVAL_DONE);
+}
+
 /* ---- limits ---- */
 
 /* Adds lasting entries with this value, and returns how many of them stay. */
@@ -308,10 +357,11 @@ static void the_history_is_bounded_and_ends_with_its_processes(void **state)
 
 int main(void)
 {
-    struct CMUnitTest tests[3 + G_N_ELEMENTS(rows)] = {cmocka_unit_test(a_removal_makes_only_the_listed_transitions),
+    struct CMUnitTest tests[4 + G_N_ELEMENTS(rows)] = {cmocka_unit_test(a_removal_makes_only_the_listed_transitions),
             cmocka_unit_test_setup_teardown(a_kept_file_counts_and_lasts_until_it_is_created_again, setup, teardown),
+            cmocka_unit_test_setup_teardown(only_a_close_sees_a_removal_that_is_too_old, setup, teardown),
             cmocka_unit_test_setup_teardown(the_history_is_bounded_and_ends_with_its_processes, setup, teardown)};
     for (size_t i = 0; i < G_N_ELEMENTS(rows); i++)
-        tests[3 + i] = (struct CMUnitTest){rows[i].name, play_row, setup, teardown, (void *)&rows[i]};
+        tests[4 + i] = (struct CMUnitTest){rows[i].name, play_row, setup, teardown, (void *)&rows[i]};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
