@@ -334,7 +334,7 @@ static bool parse_members(struct parser *ps, int depth, cJSON *container, bool o
             return unexpected(ps, object ? "',' or '}'" : "',' or ']'");
         ps->p++;
         skip_space(ps);
-        bool may_end = ps->last_comma && object && depth == 2;
+        bool may_end = ps->last_comma && depth == 2;
         if (may_end && ps->p < ps->end && *ps->p == close)
             break;
     }
@@ -437,6 +437,11 @@ cJSON *json_parse_with_last_comma(const char *text, size_t len, char **ret_why)
     return parse(text, len, (struct parser){.last_comma = true}, ret_why);
 }
 
+cJSON *json_parse_with_last_comma_and_nul(const char *text, size_t len, char **ret_why)
+{
+    return parse(text, len, (struct parser){.last_comma = true, .nul = true}, ret_why);
+}
+
 cJSON *json_parse_with_nul(const char *text, size_t len, char **ret_why)
 {
     return parse(text, len, (struct parser){.nul = true}, ret_why);
@@ -454,12 +459,13 @@ static void clear_key(void *key)
     g_free(((struct json_key *)key)->name);
 }
 
-GArray *json_list_keys(const char *text, size_t len)
+static GArray *list_keys(const char *text, size_t len, bool nul)
 {
     g_autoptr(GArray) open_keys = g_array_new(FALSE, FALSE, sizeof(struct key));
     GArray *keys = g_array_new(FALSE, FALSE, sizeof(struct json_key));
     struct parser ps = {
             .text = text, .p = text, .keys = open_keys, .fault_offset = len, .listed = keys, .last_comma = true};
+    ps.nul = nul;
     cJSON *value;
     g_array_set_clear_func(keys, clear_key);
     g_utf8_validate_len(text, len, &ps.end);
@@ -470,6 +476,11 @@ GArray *json_list_keys(const char *text, size_t len)
     while (keys->len > 0 && g_array_index(keys, struct json_key, keys->len - 1).offset > ps.fault_offset)
         g_array_remove_index(keys, keys->len - 1);
     return keys;
+}
+
+GArray *json_list_keys(const char *text, size_t len)
+{
+    return list_keys(text, len, /* nul= */ false);
 }
 
 /* Counts the keys below `parent` that precede `item` in the text. Returns whether it has found the item. */
@@ -487,7 +498,7 @@ static bool count_keys_before(const cJSON *parent, const cJSON *item, guint *cou
 
 char *json_position_of(const char *text, const cJSON *doc, const cJSON *item)
 {
-    g_autoptr(GArray) keys = json_list_keys(text, strlen(text));
+    g_autoptr(GArray) keys = list_keys(text, strlen(text), /* nul= */ true);
     guint index = 0;
     if (!count_keys_before(doc, item, &index) || keys->len == 0)
         return json_position(text, 0);

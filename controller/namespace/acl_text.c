@@ -84,8 +84,7 @@ static int refuse_word(const char *word, const char *wanted, char **ret_why)
     return shown ? explain(EINVAL, ret_why, "\"%s\" is not %s; " FORM, word, wanted) : explain(EINVAL, ret_why, FORM);
 }
 
-/* Returns the operation's number, or 0. It also accepts DESCRIBE_CONFIGS, as kafka-acls.sh prints DescribeConfigs. */
-static int8_t operation_of(const struct dialect *d, const char *word)
+int8_t acl_text_operation(const struct dialect *d, const char *word)
 {
     g_auto(GStrv) parts = g_strsplit(word, "_", 3);
     g_autofree char *name = g_strjoinv("", parts);
@@ -122,7 +121,7 @@ static int parse_entry(const struct dialect *d, char *line, struct acl *ret, cha
 {
     const char *permission = take_word(&line), *operation = take_word(&line);
     char *host = take_word(&line);
-    *ret = (struct acl){line, host, operation_of(d, operation), acl_permission_number(permission)};
+    *ret = (struct acl){line, host, acl_text_operation(d, operation), acl_permission_number(permission)};
     if (!*permission)
         return explain(EINVAL, ret_why, "to remove an entry, put the - directly before Allow or Deny");
     if (!*line)

@@ -20,3 +20,5 @@ size_t acl_text_finished(const char *text, size_t len);
 int acl_text_parse(const struct dialect *d, const char *text, size_t len, struct acl_edits *ret, char **ret_why);
 /* Returns whether the text begins like an ACL line, with a permission and an operation. */
 bool acl_text_is_line(const char *text, size_t len);
+/* Returns the operation's number, or 0. It also accepts DESCRIBE_CONFIGS, as kafka-acls.sh prints DescribeConfigs. */
+int8_t acl_text_operation(const struct dialect *d, const char *word);

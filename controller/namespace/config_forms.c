@@ -1,6 +1,7 @@
 #include "controller/namespace/config_forms.h"
 
 #include <errno.h>
+#include <math.h>
 #include <string.h>
 #include "controller/kafka/lookup.h"
 #include "fs/base/explain.h"
@@ -77,4 +78,31 @@ int config_forms_read(const struct config_entity *e, const char *key, char *valu
                 text_clip(key));
     g_strlcpy(value, inner, len);
     return 0;
+}
+
+static bool is_whole_quota(const struct config_entity *e, const char *key)
+{
+    const struct config_def *def =
+            e->kind == ENTITY_TOPIC || e->kind == ENTITY_BROKER ? NULL : config_entity_def(e, key);
+    return def && (def->type == TYPE_LONG || def->type == TYPE_INT);
+}
+
+void config_forms_read_rate(const struct config_entity *e, const char *key, char **value)
+{
+    /* Without an exponent, the only fraction is .0, because 1.000 can mean a thousand. */
+    static const char form[] = "^(\\d+\\.0|\\d(\\.\\d+)?[eE]\\+?\\d\\d?)\\z";
+    if (!is_whole_quota(e, key) || !g_regex_match_simple(form, *value, G_REGEX_RAW, 0))
+        return;
+    double rate = g_ascii_strtod(*value, NULL);
+    g_autofree char *digits = g_strdup_printf("%.0f", rate);
+    if (rate != trunc(rate) || config_entity_parse_value(e, key, digits, NULL, NULL) != 0)
+        return;
+    g_free(*value);
+    *value = g_steal_pointer(&digits);
+}
+
+bool config_forms_may_begin_rate(const struct config_entity *e, const char *key, const char *text)
+{
+    return is_whole_quota(e, key) &&
+           g_regex_match_simple("^(\\d+\\.|\\d(\\.\\d+)?([eE]\\+?\\d?)?)\\z", text, G_REGEX_RAW, 0);
 }

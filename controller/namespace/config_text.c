@@ -196,8 +196,9 @@ static int refuse_twice(char **ret_why, const char *key)
     return explain(EINVAL, ret_why, "duplicate key %s", text_clip(key));
 }
 
-static int check_pair(struct target *t, const struct line *l, char **ret_why)
+static int check_pair(struct target *t, struct line *l, char **ret_why)
 {
+    config_forms_read_rate(&t->entity, l->key, &l->value);
     return *l->value ? check_set(t, l->key, l->value, ret_why) : check_removal(t, l->key, ret_why);
 }
 
@@ -213,7 +214,7 @@ static bool begins_old_key(struct target *t, const char *text)
 }
 
 /* Can this be the beginning of a good line? */
-static int check_begun(struct target *t, const struct line *l, char **ret_why)
+static int check_begun(struct target *t, struct line *l, char **ret_why)
 {
     const char *value = l->value && *l->value == '[' ? "" : l->value; /* a list is judged when it has ended */
     if (config_entity_may_begin(&t->entity, l->key, value) || t->cluster_judges)
@@ -224,6 +225,8 @@ static int check_begun(struct target *t, const struct line *l, char **ret_why)
                        : explain(EINVAL, ret_why,
                                  "\"%s\" is not the start of JSON or of a key that is valid for this entity",
                                  quoted(l->key, t->quote));
+    if (config_forms_may_begin_rate(&t->entity, l->key, l->value))
+        return 0;
     const char *old = g_hash_table_lookup(old_pairs(t), l->key);
     return old && g_str_has_prefix(old, l->value) ? 0 : check_pair(t, l, ret_why);
 }

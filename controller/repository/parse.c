@@ -4,6 +4,7 @@
 #include "controller/config/saved_secret.h"
 #include "controller/kafka/json.h"
 #include "controller/namespace/acl_text.h"
+#include "controller/namespace/config_forms.h"
 #include "controller/namespace/config_text.h"
 #include "controller/namespace/topic_documents.h"
 #include "controller/namespace/values.h"
@@ -102,13 +103,33 @@ static void warn_of_other_fields(const struct parsing *p, const cJSON *object, c
                     p->complaints, p->definition->origin, "the field \"%s\" has no effect", text_clip(item->string));
 }
 
+static char *string_field(const cJSON *object, const char *key)
+{
+    return cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(object, key));
+}
+
+/* Checks the entry and adds it to `acls`. An operation such as DESCRIBE_CONFIGS first gets the spelling of a znode. */
+static bool read_acl_entry(const struct dialect *d, const cJSON *entry, GArray *acls, char **ret_why)
+{
+    const char *word = string_field(entry, "operation");
+    struct acl acl = {string_field(entry, "principal"), string_field(entry, "host"),
+            acl_text_operation(d, word ? word : ""), acl_permission_number(string_field(entry, "permissionType"))};
+    if (acl.operation != 0)
+        cJSON_SetValuestring(cJSON_GetObjectItemCaseSensitive(entry, "operation"), acl_operation_name(acl.operation));
+    if (!check_acl_entry(d, entry, "", ret_why))
+        return false;
+    acls_add(acls, &acl);
+    return true;
+}
+
 static void parse_acls(const struct parsing *p)
 {
     g_autofree char *why = NULL;
-    g_autoptr(cJSON) doc = json_parse_with_nul(p->text->data, p->text->len, &why);
+    g_autoptr(GArray) acls = acls_decode(NULL);
+    g_autoptr(cJSON) doc = json_parse_with_last_comma_and_nul(p->text->data, p->text->len, &why);
     const cJSON *list = cJSON_GetObjectItemCaseSensitive(doc, "acls");
     for (const cJSON *entry = cJSON_IsArray(list) ? list->child : NULL; entry; entry = entry->next) {
-        if (!check_acl_entry(p->dialect, entry, "", &why)) {
+        if (!read_acl_entry(p->dialect, entry, acls, &why)) {
             reject(p, doc, entry, why);
             return;
         }
@@ -122,7 +143,7 @@ static void parse_acls(const struct parsing *p)
         reject(p, doc, doc, why);
     } else {
         warn_of_other_fields(p, doc, (const char *[]){"version", "acls", NULL});
-        definition_set_acls(p->definition, acls_decode(p->text));
+        definition_set_acls(p->definition, g_steal_pointer(&acls));
     }
 }
 
@@ -132,9 +153,10 @@ static void check_quota_document(
 {
     g_autoptr(GHashTable) old = config_pairs(stored);
     for (const cJSON *item = cJSON_GetObjectItemCaseSensitive(doc, "config")->child; item; item = item->next) {
-        g_autofree char *why = NULL;
+        g_autofree char *why = NULL, *value = g_strdup(item->valuestring);
         bool is_password = credential_mechanism(item->string) != 0;
-        if (!is_password && config_check_pair(e, old, item->string, item->valuestring, &why) != 0)
+        config_forms_read_rate(e, item->string, &value);
+        if (!is_password && config_check_pair(e, old, item->string, value, &why) != 0)
             reject(p, doc, item, why);
     }
     for (const cJSON *item = doc->child; item; item = item->next)
@@ -170,7 +192,9 @@ static void parse_quota(const struct parsing *p, struct mirror *tree)
     else if (edits->len == 0)
         reject(p, NULL, NULL, "the file is empty, except for comments");
     for (guint i = 0; !why && i < edits->len; i++) {
-        const struct config_edit *edit = &g_array_index(edits, struct config_edit, i);
+        struct config_edit *edit = &g_array_index(edits, struct config_edit, i);
+        if (document)
+            config_forms_read_rate(&e, edit->key, &edit->value);
         if (credential_mechanism(edit->key) != 0 && !saved_secret_is_placeholder(&e, edit->key, edit->value))
             complaints_warn(p->complaints, p->definition->origin,
                     "passwords are not compared or set: keep them out of the directory");
