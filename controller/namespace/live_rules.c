@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include "controller/config/likely_name.h"
 #include "controller/kafka/staged.h"
 #include "controller/namespace/deletion_marks.h"
 #include "controller/namespace/schema.h"
@@ -67,9 +68,8 @@ static bool refuse_op(const struct admin *a, const struct op *op, struct plan *p
     /* Clearing the data counts as a removal, because `rm -r` removes a directory's `.data` first. */
     bool removes = op->type == OP_DELETE || (op->type == OP_SET && !op->data);
     g_autofree char *encoded = config_encoded_path(&a->dialect, op->path);
-    g_autofree char *file = encoded && !removes ? mirror_offer_path(a->mirror, encoded + 1) : NULL;
-    if (file)
-        plan_refuse(plan, EINVAL, "Kafka percent-encodes this name; use %s", file);
+    if (encoded && !removes)
+        plan_refuse_with(plan, EINVAL, likely_name_encoding_advice(a->mirror, encoded, /* as_file= */ false));
     if (encoded)
         return !removes;
     if (removes && refuse_marker_removal(a, op->path, plan))

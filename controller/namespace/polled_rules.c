@@ -1,6 +1,7 @@
 #include "controller/namespace/polled_rules.h"
 
 #include <errno.h>
+#include "controller/config/likely_name.h"
 #include "controller/kafka/lookup.h"
 #include "controller/admin/reread.h"
 #include "controller/namespace/admin_actions.h"
@@ -88,8 +89,7 @@ void polled_rules_apply(const struct admin *a, struct plan *plan)
         txn_free(plan->txn);
         plan_txn(plan, /* plan_again= */ false);
     } else if (encoded) {
-        g_autofree char *file = mirror_offer_path(a->mirror, encoded + 1);
-        plan_refuse(plan, EINVAL, "Kafka percent-encodes this name; use %s", file);
+        plan_refuse_with(plan, EINVAL, likely_name_encoding_advice(a->mirror, encoded, /* as_file= */ false));
     } else if (plan->txn->n_ops > 1 || !is_local || !row->has_local_directory) {
         refuse_with_advice(a, op->path, plan);
     }

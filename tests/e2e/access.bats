@@ -197,7 +197,7 @@ passwords() {
     mkdir -p kafka-acl/Group config/users/j%C3%BCrgen
     add $F 'Deny Read 0:0:0:0:0:0:0:1 User:a' 'Deny Write 192.0.2.1 User:a' 'Allow All * User:a'
     add $U 'SCRAM-SHA-512=[password=p]'
-    add $F 'Deny Read * User:CN=a b' 'Deny Read * User:CN=a, OU=urn:b c:d' 'Deny Read * User:Super User'
+    add $F 'Deny Read * User:CN=a b' 'Deny Read * User:CN=a,OU=urn:b c:d' 'Deny Read * User:Super User'
     run ! grep -E 'matches no|has no operation|can log in|one principal' .state/errors
     while IFS='|' read -r file line why; do
         add "$file" "$line"

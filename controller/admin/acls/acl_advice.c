@@ -1,6 +1,7 @@
 #include "controller/admin/acls/acl_advice.h"
 
 #include <string.h>
+#include "controller/config/likely_name.h"
 #include "controller/kafka/acl_host.h"
 #include "controller/kafka/znodes.h"
 #include "fs/base/text.h"
@@ -46,6 +47,12 @@ static void check_principal(const char *principal, struct plan *plan)
         why = "* is a wildcard only as the whole name";
     if (why)
         plan_warn(plan, "the principal \"%s\" matches nobody: %s", text_clip(principal), why);
+    g_autofree char *subject = g_str_has_prefix(principal, "User:") ? likely_subject(name) : NULL;
+    if (subject)
+        plan_warn(plan,
+                "the principal \"%s\" probably matches nobody, because Kafka spells a certificate's subject without "
+                "these blanks: use \"User:%s\"",
+                text_clip(principal), subject);
     if (has_second_principal(principal))
         plan_warn(plan,
                 "\"%s\" is one principal, so the entry applies to none of those that it lists: write one entry for "

@@ -3,6 +3,8 @@
 #include <string.h>
 #include "controller/admin/configs/protected_keys.h"
 #include "controller/admin/last_reads.h"
+#include "controller/config/likely_name.h"
+#include "controller/config/node_name.h"
 #include "controller/kafka/lookup.h"
 #include "controller/moves/throttle_ledger.h"
 #include "fs/base/text.h"
@@ -27,6 +29,23 @@ void config_warn_of_reverts(const struct admin *a, const struct entity_update *u
         if (can_print_line(&u->entity, r->key, r->value))
             command = config_command(u, r->key, r->value);
         revert_warn(r, text_clip(r->key), r->value ? "changed" : "removed", command, plan);
+    }
+}
+
+void config_warn_of_name(const struct admin *a, const struct entity_update *u, struct plan *plan)
+{
+    if (u->entity.kind != ENTITY_USER && u->entity.kind != ENTITY_PAIR && u->entity.kind != ENTITY_CLIENT)
+        return;
+    g_autofree char *encoded = config_encoded_path(&a->dialect, u->path), *name = quota_real_name(u->entity.name);
+    g_autofree char *warning = likely_name_warning(a->mirror, u->path, /* as_file= */ true);
+    if (!warning || encoded) /* The advice to encode a name already has this warning. */
+        return;
+    g_autoptr(GPtrArray) keys = config_changed_keys(u->before, u->after);
+    for (guint i = 0; i < keys->len; i++) {
+        /* A password creates its user, who may well be called "default". Only the prefix User: is a mistake then. */
+        bool is_suspect = credential_mechanism(keys->pdata[i]) == 0 || (name && likely_is_principal(name));
+        if (is_suspect && g_hash_table_contains(u->after, keys->pdata[i]))
+            plan_warn(plan, "%s", warning);
     }
 }
 

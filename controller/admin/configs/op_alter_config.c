@@ -13,6 +13,7 @@
 #include "controller/admin/topics/missing_topic.h"
 #include "controller/admin/writer.h"
 #include "controller/config/dynamic_broker.h"
+#include "controller/config/likely_name.h"
 #include "controller/config/nearest.h"
 #include "controller/config/node_name.h"
 #include "controller/config/saved_secret.h"
@@ -62,12 +63,10 @@ static int check_name_encoding(const struct admin *a, const char *path, struct p
     const char *misread = a->checks_writes && named ? why_misread(a, path) : NULL;
     if (!encoded)
         return misread ? explain(EINVAL, ret_why, "%s", misread) : 0;
-    bool is_user = g_str_has_prefix(encoded, "/config/users/") && !strstr(encoded, "/clients/");
-    const char *data = is_user && mirror_exists(a->mirror, encoded) ? "/.data" : "";
-    g_autofree char *file = mirror_offer_path(a->mirror, encoded + 1);
+    g_autofree char *advice = likely_name_encoding_advice(a->mirror, encoded, /* as_file= */ true);
     if (a->checks_writes)
-        return explain(EINVAL, ret_why, "Kafka percent-encodes this name; write to %s%s", file, data);
-    plan_warn(plan, "Kafka percent-encodes this name; write to %s%s", file, data);
+        return explain(EINVAL, ret_why, "%s", advice);
+    plan_warn(plan, "%s", advice);
     return 0;
 }
 
@@ -121,6 +120,7 @@ static void merge_edits(const struct admin *a, struct entity_update *u, struct p
         warn_of_unknown_keys(u, plan);
     if (u->entity.kind == ENTITY_USER)
         warn_of_unusable_password(u, plan);
+    config_warn_of_name(a, u, plan);
     g_autoptr(GPtrArray) keys = a->checks_writes ? config_changed_keys(u->before, u->after) : NULL;
     for (guint i = 0; keys && i < keys->len; i++) {
         const char *key = keys->pdata[i], *value = g_hash_table_lookup(u->after, key);
