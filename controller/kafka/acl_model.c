@@ -8,6 +8,7 @@
 struct acl_model {
     /* For each type of resource, these map a name to its struct acl_file. Copies of a model share the files. */
     GTree *literal[N_RESOURCE_TYPES], *prefixed[N_RESOURCE_TYPES];
+    size_t longest_prefix; /* No longer part of a name needs to be looked up. */
     bool has_networks, networks_match;
 };
 
@@ -71,6 +72,7 @@ AclModel *acl_model_copy(const AclModel *m)
         g_tree_foreach(m->literal[type], share_file, copy->literal[type]);
         g_tree_foreach(m->prefixed[type], share_file, copy->prefixed[type]);
     }
+    copy->longest_prefix = m->longest_prefix;
     copy->has_networks = m->has_networks;
     copy->networks_match = m->networks_match;
     return copy;
@@ -103,6 +105,8 @@ void acl_model_put(AclModel *m, const struct acl_resource *r, const char *path, 
         m->has_networks |= acl_host_is_network(acl->host);
     }
     g_array_sort(file->acls, compare_principals);
+    if (r->pattern == PATTERN_PREFIXED)
+        m->longest_prefix = MAX(m->longest_prefix, strlen(r->name));
     g_tree_replace(tree, (char *)file->resource.name, file);
 }
 
@@ -155,7 +159,7 @@ static GPtrArray *covering_files(const AclModel *m, const struct acl_resource *r
     GPtrArray *files = g_ptr_array_new();
     if (!acl_resource_is_pattern(r))
         add_file(files, m->literal[r->type], r->name);
-    g_autofree char *prefix = g_strdup(is_wildcard(r) ? "" : r->name);
+    g_autofree char *prefix = g_strndup(r->name, is_wildcard(r) ? 0 : m->longest_prefix);
     for (size_t len = strlen(prefix); len > 0; len--) {
         prefix[len] = '\0';
         add_file(files, m->prefixed[r->type], prefix);

@@ -106,13 +106,12 @@ static void find_loss(const AclStates *s, const struct acl_resource *r, const st
     }
 }
 
-static void warn_of_loss(
-        const struct admin *a, int8_t type, const char *subject, const struct own_loss *loss, struct plan *plan)
+static void warn_of_loss(int8_t type, const char *subject, const struct own_loss *loss, struct plan *plan)
 {
     const char *consequence = "read this resource";
     if (type == ACL_RESOURCE_CLUSTER && loss->operations == OPERATION_BIT(OPERATION_DESCRIBE_CONFIGS))
         consequence = "read broker configs and quotas";
-    else if (type == ACL_RESOURCE_CLUSTER && admin_kind(a).polled)
+    else if (type == ACL_RESOURCE_CLUSTER)
         consequence = "take this change back";
     g_autofree char *names = acl_operation_names(loss->operations, ", ");
     bool has_host = strcmp(loss->host, ACL_ANY_HOST) != 0;
@@ -123,7 +122,7 @@ static void warn_of_loss(
 
 void acl_warn_of_own_loss(const struct admin *a, const struct acl_file_change *change, struct plan *plan)
 {
-    if (!admin_kind(a).remote_brokers)
+    if (!admin_kind(a).polled) /* Other sources read and write the tree without the brokers. */
         return;
     bool is_certain = false;
     g_autofree char *principal =
@@ -142,7 +141,7 @@ void acl_warn_of_own_loss(const struct admin *a, const struct acl_file_change *c
         find_loss(s, &change->resource, entries->pdata[i], principal, &loss);
     if (loss.host) {
         g_autofree char *subject = g_strconcat(text_clip(principal), ", the principal of this connection,", NULL);
-        warn_of_loss(a, type, subject, &loss, plan);
+        warn_of_loss(type, subject, &loss, plan);
         return;
     }
     /* If the principal or its Allow entries are unknown, every Deny for all users counts. */
@@ -152,7 +151,7 @@ void acl_warn_of_own_loss(const struct admin *a, const struct acl_file_change *c
             add_loss(&loss, acl_covered_operations(acl->operation, ACL_DENY) & needed_operations(type), acl->host);
     }
     if (loss.host)
-        warn_of_loss(a, type, "a Deny for User:* also applies to the principal of this connection, which", &loss, plan);
+        warn_of_loss(type, "a Deny for User:* also applies to the principal of this connection, which", &loss, plan);
     else if (s->why_incomplete)
         plan_warn(plan, "it is unknown whether the principal of this connection loses access: %s", s->why_incomplete);
 }
