@@ -166,9 +166,9 @@ static void a_damaged_tree(void **state)
     world_create(w, "/brokers/topics/b", "no JSON");
     world_create(w, "/brokers/ids/x", "no broker");
     g_autofree char *before = world_tree(w);
-    expect_asked(w, "/.state/topics/a", "status deletion 1/");
+    expect_asked(w, "/.state/topics/a", "status deletion access 1/");
     expect_asked(w, "/.state/topics/a/1/state", "NewPartition\n");
-    expect_asked(w, "/.state/topics/b", "status deletion");
+    expect_asked(w, "/.state/topics/b", "status deletion access");
     g_autofree char *after = world_tree(w);
     assert_string_equal(after, before);
     assert_int_equal(w->error_log->len, 0);

@@ -10,7 +10,7 @@ static void create_topics(void **state)
     expect_data(w, "/brokers/topics/a", "\"topic_id\":\"[A-Za-z0-9_-]{22}\"");
     expect_dirs(w, "1: a-0; 2: a-0 a-1; 3: a-1");
     expect_asked(w, "/.state/topics", "a/");
-    expect_asked(w, "/.state/topics/a", "status deletion 0/ 1/");
+    expect_asked(w, "/.state/topics/a", "status deletion access 0/ 1/");
     expect_asked(w, "/.state/topics/a/0/state", "OnlinePartition\n");
     expect_asked(w, "/.state/topics/a/1/replicas/3", "OnlineReplica\n");
     expect_asked(w, "/.state/topics/a/1/assignment", "2,3\n");
@@ -59,7 +59,7 @@ static void malformed_topics(void **state)
 static void impossible_assignments(void **state)
 {
     g_autoptr(world) w = world_with("a", "{\"0\":[1,1],\"1\":[],\"2\":[-4],\"3\":[2]}");
-    expect_asked(w, "/.state/topics/a", "status deletion 3/");
+    expect_asked(w, "/.state/topics/a", "status deletion access 3/");
     expect_state(w, "a", 3, "leader 2 epoch 0 isr 2");
     expect_said(w->error_log, "partition 0 was ignored: invalid replica list [1,1]");
     expect_said(w->error_log, "partition 1 was ignored");
