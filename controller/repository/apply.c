@@ -158,6 +158,29 @@ static void check_result(struct run *r)
     }
 }
 
+/* Sends the steps in one request, and logs what each has or may have changed. Returns NULL, or why it has failed. */
+static char *send_acls(struct run *r, const struct admin *a, const GPtrArray *batch)
+{
+    __attribute__((cleanup(plan_clear))) struct plan whole = {.type = PLAN_TXN};
+    record_begin(a, &whole);
+    acl_batch_send(a, batch, r->hooks->user, &whole);
+    for (guint i = 0; i < batch->len; i++) {
+        const struct ordered_step *s = batch->pdata[i];
+        bool is_done = s->step.applied == s->step.entries->len;
+        s->difference->is_begun |= s->step.applied > 0;
+        note_step(r, s->difference, is_done, s->step.in_doubt);
+        __attribute__((cleanup(plan_clear))) struct plan plan = {
+                .type = is_done ? PLAN_TXN : PLAN_REFUSE, .carried_out = true};
+        struct record *record = record_begin(a, &plan);
+        record->applied = s->step.applied > 0;
+        record->in_doubt = s->step.in_doubt;
+        acl_add_undo(a, &s->step, &plan);
+        record_close(&(struct request){.type = REQ_SET, .path = s->difference->subject->path, .user = r->hooks->user},
+                &plan);
+    }
+    return g_steal_pointer(&whole.reason);
+}
+
 static void apply_acls(struct run *r, enum acl_phase phase)
 {
     __attribute__((cleanup(write_end))) struct write_context write;
@@ -172,14 +195,9 @@ static void apply_acls(struct run *r, enum acl_phase phase)
             g_ptr_array_add(batch, steps->pdata[next]);
         }
         int64_t sent_ms = monotonic_ms();
-        failure = acl_batch_send(&a, batch, r->hooks->user);
+        failure = send_acls(r, &a, batch);
         if (limit < MAX_ENTRIES && monotonic_ms() - sent_ms < QUICK_MS)
             limit *= 2;
-        for (guint i = 0; i < batch->len; i++) {
-            const struct ordered_step *s = batch->pdata[i];
-            s->difference->is_begun |= s->step.applied > 0;
-            note_step(r, s->difference, s->step.applied == s->step.entries->len, s->step.in_doubt);
-        }
         end_request(r);
     }
     if (!failure && steps->len > 0 && r->steps_left > 0 && may_continue(r))

@@ -49,8 +49,9 @@ static void add_steps(struct acl_order *order, struct difference *d, const struc
         struct acl_step step = {.resource = *r,
                 .before = select_entries(acls_decode(NULL), now, ACL_ANY, NULL),
                 .after = select_entries(acls_decode(NULL), now, ACL_ANY, entries),
-                .entries = g_array_ref(entries)};
-        if (phase < REMOVE_ALLOW)
+                .entries = g_array_ref(entries),
+                .removes = phase >= REMOVE_ALLOW};
+        if (!step.removes)
             select_entries(step.after, entries, ACL_ANY, NULL);
         g_ptr_array_add(order->phases[phase], g_memdup2(&(struct ordered_step){step, d}, sizeof(struct ordered_step)));
         now = step.after;

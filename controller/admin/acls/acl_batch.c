@@ -1,134 +1,283 @@
 #include "controller/admin/acls/acl_batch.h"
 
+#include "controller/admin/acls/acl_numbers.h"
 #include "controller/admin/record.h"
 #include "controller/admin/writer.h"
 #include "controller/config/node_name.h"
 #include "fs/base/clock.h"
 #include "fs/base/text.h"
 
-static bool is_addition(const struct acl_step *s)
+/* This is the lowest version of the ACL requests to use. Version 0 would take a prefixed pattern for a literal one. */
+enum { WITH_PATTERN_TYPES = 1 };
+
+enum entry_outcome { ENTRY_APPLIED, ENTRY_UNKNOWN, ENTRY_REFUSED, ENTRY_TAKEN_BACK };
+
+/* One entry of a request, and what has become of it. */
+struct item {
+    struct acl_step *step;
+    const struct acl *entry;
+    enum entry_outcome outcome;
+    struct result result;
+    bool has_no_match; /* The entry's DeleteAcls filter has matched nothing, which is no error for Kafka. */
+};
+
+static struct item *item_new(struct acl_step *step, const struct acl *entry)
 {
-    return s->after->len > s->before->len;
+    return g_memdup2(&(struct item){.step = step, .entry = entry, .outcome = ENTRY_APPLIED}, sizeof(struct item));
 }
 
-static void add_to_request(const struct admin *a, Request *r, const struct acl_step *s)
+/* A DeleteAcls filter sets every field, so that it matches only this entry. */
+static void add_to_request(const struct admin *a, Request *r, const struct acl_resource *resource, const struct acl *e)
 {
-    g_autofree char *real = resource_real_name(&a->dialect, s->resource.name);
+    g_autofree char *real = resource_real_name(&a->dialect, resource->name);
     const char *name = request_text(r, real);
-    for (guint i = 0; i < s->entries->len; i++) {
-        const struct acl *e = &g_array_index(s->entries, struct acl, i);
-        if (is_addition(s))
-            *wire_add(r->memory, ((struct CreateAclsRequest *)r->body)->Creations) =
-                    (struct CreateAclsRequest_AclCreation){s->resource.type, name, s->resource.pattern, e->principal,
-                            e->host, e->operation, e->permission};
-        else
-            *wire_add(r->memory, ((struct DeleteAclsRequest *)r->body)->Filters) =
-                    (struct DeleteAclsRequest_DeleteAclsFilter){s->resource.type, name, s->resource.pattern,
-                            e->principal, e->host, e->operation, e->permission};
-    }
+    if (r->question.request == &CreateAclsRequest_message)
+        *wire_add(r->memory, ((struct CreateAclsRequest *)r->body)->Creations) = (struct CreateAclsRequest_AclCreation){
+                resource->type, name, resource->pattern, e->principal, e->host, e->operation, e->permission};
+    else
+        *wire_add(r->memory, ((struct DeleteAclsRequest *)r->body)->Filters) =
+                (struct DeleteAclsRequest_DeleteAclsFilter){
+                        resource->type, name, resource->pattern, e->principal, e->host, e->operation, e->permission};
 }
 
-/* Returns the result for the request's entry at `index`. The response has its results in the same order. */
-static struct result result_of(const Request *r, int32_t index)
+/* Returns the result for the request's entry at `index`. The response has its results in the same order, and
+ * writer_call() has checked that CreateAcls has one for each entry. */
+static struct result result_of(const Request *r, int32_t index, bool *has_no_match)
 {
-    const struct result missing = {.code = KERR_UNKNOWN_SERVER_ERROR, .message = "the response lacks results"};
     if (r->question.request == &CreateAclsRequest_message) {
         const struct CreateAclsResponse *created = r->response;
-        if (index >= created->Results.n)
-            return missing;
         return (struct result){
                 .code = created->Results.items[index].ErrorCode, .message = created->Results.items[index].ErrorMessage};
     }
     const struct DeleteAclsResponse *deleted = r->response;
     if (index >= deleted->FilterResults.n)
-        return missing;
+        return (struct result){.code = KERR_UNKNOWN_SERVER_ERROR, .message = "the response lacks results"};
     const struct DeleteAclsResponse_DeleteAclsFilterResult *filter = &deleted->FilterResults.items[index];
     WIRE_FOREACH (match, filter->MatchingAcls)
         if (match->ErrorCode != KERR_NONE)
             return (struct result){.code = match->ErrorCode, .message = match->ErrorMessage};
+    *has_no_match = filter->ErrorCode == KERR_NONE && filter->MatchingAcls.n <= 0;
     return (struct result){.code = filter->ErrorCode, .message = filter->ErrorMessage};
 }
 
-/* Reads the step's results, which begin at index `first`, and logs what the step has or may have changed. */
-static void record_step(
-        const struct admin *a, Request *r, int32_t first, struct acl_step *s, uid_t user, char **failure)
+/* Sends the items in one request, and sets their outcomes. It refuses the plan only if the whole request fails. Returns
+ * the request, which owns the messages of the results. */
+static Request *send_items(const struct admin *a, bool removes, const GPtrArray *items, struct plan *plan)
 {
-    __attribute__((cleanup(plan_clear))) struct plan plan = {.type = PLAN_TXN, .carried_out = true};
-    g_autofree char *path = acl_path(&s->resource);
-    guint refused = 0;
-    for (guint i = 0; i < s->entries->len; i++) {
-        const struct acl *entry = &g_array_index(s->entries, struct acl, i);
-        struct result result = {.code = KERR_REQUEST_TIMED_OUT};
-        if (r->response)
-            result = result_of(r, first + (int32_t)i);
-        if (result.code == KERR_NONE) {
-            s->applied++;
-            continue;
-        }
-        plan.type = PLAN_REFUSE;
-        if (!*failure) {
-            request_check(r, result.code, result.message);
-            *failure = g_strdup_printf("%s: %s", path + 1, r->why ? r->why : kafka_error_name(result.code));
-        }
-        if (error_meaning(result.code).effect == EFFECT_UNKNOWN) {
-            s->in_doubt = true;
-            continue;
-        }
-        refused++;
-        if (!acls_remove(s->after, entry)) /* The undo must not include a refused change. */
-            acls_add(s->after, entry);
+    Request *r = request_new(removes ? &DeleteAclsRequest_message : &CreateAclsRequest_message, WITH_PATTERN_TYPES);
+    for (guint i = 0; i < items->len; i++) {
+        const struct item *item = items->pdata[i];
+        add_to_request(a, r, &item->step->resource, item->entry);
     }
-    if (refused == s->entries->len)
-        return;
-    struct record *record = record_begin(a, &plan);
-    record->applied = s->applied > 0;
-    record->in_doubt = s->in_doubt;
-    acl_add_undo(a, s, &plan);
-    record_close(&(struct request){.type = REQ_SET, .path = path, .user = user}, &plan);
+    g_autoptr(GArray) results = writer_call(a, TO_CONTROLLER, r, items->len, NULL, plan);
+    for (guint i = 0; i < items->len; i++) {
+        struct item *item = items->pdata[i];
+        if (results->len == 0) {
+            item->outcome = plan->record->in_doubt ? ENTRY_UNKNOWN : ENTRY_REFUSED;
+            continue;
+        }
+        item->result = result_of(r, (int32_t)i, &item->has_no_match);
+        const struct error_meaning meaning = error_meaning(item->result.code);
+        if (meaning.err != 0)
+            item->outcome = meaning.effect == EFFECT_UNKNOWN ? ENTRY_UNKNOWN : ENTRY_REFUSED;
+    }
+    return r;
 }
 
-char *acl_batch_send(const struct admin *a, const GPtrArray *steps, uid_t user)
+/* ---- a Deny that has failed beside Allow entries ---- */
+
+/* Returns a Deny that is or may be missing, if the request also had an Allow, and may have stored another entry. It
+ * prefers a refused Deny to one whose outcome is unknown. */
+static struct item *find_failed_deny(const GPtrArray *items)
 {
-    const struct route route = query_route(a->write->query, TO_CONTROLLER);
-    g_autoptr(Request) r = request_new(
-            is_addition(steps->pdata[0]) ? &CreateAclsRequest_message : &DeleteAclsRequest_message, WITH_PATTERN_TYPES);
-    for (guint i = 0; i < steps->len; i++)
-        add_to_request(a, r, steps->pdata[i]);
-    r->question.writes = true;
-    char *failure = request_call(r, &route) ? NULL : g_strdup(r->why);
-    int32_t first = 0;
-    for (guint i = 0; (r->response || r->question.sent) && i < steps->len; i++) {
+    struct item *deny = NULL;
+    bool has_allow = false;
+    for (guint i = 0; i < items->len; i++) {
+        struct item *item = items->pdata[i];
+        if (item->entry->permission == ACL_ALLOW)
+            has_allow = true;
+        else if (item->outcome == ENTRY_REFUSED || (item->outcome == ENTRY_UNKNOWN && !deny))
+            deny = item;
+    }
+    for (guint i = 0; has_allow && i < items->len; i++)
+        if (items->pdata[i] != deny && ((const struct item *)items->pdata[i])->outcome != ENTRY_REFUSED)
+            return deny;
+    return NULL;
+}
+
+/* Removes the entries that the request has or may have newly stored, and appends to `reason` why some stay. It sends
+ * one request, because removing an Allow on Cluster first could take away the permission to remove the rest. */
+static void take_back(const struct admin *a, const GPtrArray *items, GString *reason)
+{
+    __attribute__((cleanup(plan_clear))) struct plan plan = {.type = PLAN_TXN};
+    g_autoptr(GPtrArray) added = g_ptr_array_new(), removals = g_ptr_array_new_with_free_func(g_free);
+    bool has_numbers = a->readers->service.numbers_principals, keeps_some = false;
+    for (guint i = 0; i < items->len; i++) {
+        struct item *item = items->pdata[i];
+        const GArray *old = item->step->before;
+        if (item->outcome == ENTRY_REFUSED)
+            continue;
+        if (acls_contain(old, item->entry) || (has_numbers && acls_count_numbered(old, item->entry) > 0)) {
+            keeps_some = true;
+            continue;
+        }
+        g_ptr_array_add(added, item);
+        g_ptr_array_add(removals, item_new(item->step, item->entry));
+    }
+    record_begin(a, &plan);
+    g_autoptr(Request) r = removals->len > 0 ? send_items(a, /* removes= */ true, removals, &plan) : NULL;
+    for (guint i = 0; i < removals->len; i++) {
+        const struct item *removal = removals->pdata[i];
+        /* Only a match proves that an entry is gone. Without one, the cluster may store the entry later. */
+        bool is_gone = removal->outcome == ENTRY_APPLIED && !removal->has_no_match;
+        if (removal->outcome != ENTRY_REFUSED)
+            ((struct item *)added->pdata[i])->outcome = is_gone ? ENTRY_TAKEN_BACK : ENTRY_UNKNOWN;
+        if (plan.type != PLAN_REFUSE)
+            writer_result(a, r, &removal->result, NULL, &plan);
+    }
+    if (keeps_some)
+        g_string_append(reason, "; an entry that may have existed before, under a number, is not taken back");
+    if (plan.type == PLAN_REFUSE)
+        g_string_append_printf(reason, "; taking back the other entries failed: %s", plan.reason);
+}
+
+/* Returns the end of the error message for a failed Deny, after taking back the other entries if it was refused. */
+static char *handle_failed_deny(const struct admin *a, const GPtrArray *items, const struct item *deny)
+{
+    enum { MAX_NAMED = 20 };
+    static const char *const headings[] = {[ENTRY_APPLIED] = "these entries remain in effect",
+            [ENTRY_UNKNOWN] = "these entries may be in effect",
+            [ENTRY_TAKEN_BACK] = "these other entries were taken back"};
+    g_autofree char *line = acl_line(deny->entry);
+    GString *reason = g_string_new(NULL);
+    g_string_printf(reason, "\"%s\" %s", line, deny->outcome == ENTRY_REFUSED ? "was refused" : "may be missing");
+    if (deny->outcome == ENTRY_REFUSED)
+        take_back(a, items, reason);
+    for (enum entry_outcome outcome = 0; outcome < G_N_ELEMENTS(headings); outcome++) {
+        g_autoptr(GPtrArray) lines = g_ptr_array_new_with_free_func(g_free);
+        for (guint i = 0; headings[outcome] && i < items->len; i++) {
+            const struct item *item = items->pdata[i];
+            if (item != deny && item->outcome == outcome)
+                g_ptr_array_add(lines, acl_line(item->entry));
+        }
+        g_autofree char *list = text_list(lines, MAX_NAMED);
+        if (lines->len > 0)
+            g_string_append_printf(reason, "; %s: %s", headings[outcome], list);
+    }
+    return g_string_free(reason, FALSE);
+}
+
+/* ---- sending ---- */
+
+/* Notes the item's outcome in its step and in the plan. If `tells_error` is set, the item's error refuses the plan. */
+static void report_item(
+        const struct admin *a, Request *r, struct item *item, bool tells_error, uid_t user, struct plan *plan)
+{
+    struct acl_step *s = item->step;
+    g_autofree char *path = acl_path(&s->resource), *line = acl_line(item->entry);
+    if (item->has_no_match && !acls_contain(s->before, item->entry)) {
+        item->outcome = ENTRY_REFUSED;
+        outcome_failed(a, plan, ENOENT,
+                "this resource has no entry \"%s\", also not under a number: see .state/tables/acls", text_clip(line));
+    }
+    if (item->outcome == ENTRY_APPLIED) {
+        s->applied++;
+        outcome_done(plan, NULL);
+    } else if (item->outcome == ENTRY_UNKNOWN) {
+        s->in_doubt = true;
+        outcome_unknown(plan, NULL);
+    } else if (!acls_remove(s->after, item->entry)) {
+        acls_add(s->after, item->entry);
+    }
+    if (item->outcome == ENTRY_TAKEN_BACK) {
+        g_autofree char *event = g_strdup_printf(
+                "user %u added \"%s\" to %s for a moment, and took it back because the cluster refused a Deny",
+                (unsigned)user, line, path);
+        journal_record(a->events, event);
+    } else if (tells_error && item->result.code != KERR_NONE) {
+        writer_result(a, r, &item->result, a->write->is_step ? path + 1 : NULL, plan);
+    }
+}
+
+bool acl_batch_send(const struct admin *a, const GPtrArray *steps, uid_t user, struct plan *plan)
+{
+    const bool removes = ((const struct acl_step *)steps->pdata[0])->removes;
+    g_autoptr(GPtrArray) items = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < steps->len; i++) {
         struct acl_step *s = steps->pdata[i];
-        record_step(a, r, first, s, user, &failure);
-        first += (int32_t)s->entries->len;
+        for (guint k = 0; k < s->entries->len; k++)
+            g_ptr_array_add(items, item_new(s, &g_array_index(s->entries, struct acl, k)));
     }
-    return failure;
+    g_autoptr(Request) r = send_items(a, removes, items, plan);
+    struct item *deny = removes || plan->type == PLAN_REFUSE ? NULL : find_failed_deny(items);
+    g_autofree char *consequence = deny ? handle_failed_deny(a, items, deny) : NULL;
+    for (guint i = 0; i < items->len; i++) {
+        /* --apply reports one error for a request, which can have hundreds of entries. */
+        bool has_error = deny || plan->type == PLAN_REFUSE;
+        if (items->pdata[i] != deny)
+            report_item(a, r, items->pdata[i], !(a->write->is_step && has_error), user, plan);
+    }
+    if (!deny)
+        return false;
+    report_item(a, r, deny, /* tells_error= */ true, user, plan); /* It comes last, so that its error is the plan's. */
+    plan_refuse(plan, plan->err, "%s; %s", plan->reason, consequence);
+    return true;
 }
 
-static char *acl_key(const struct acl_resource *r, const struct acl *e)
+/* ---- waiting ---- */
+
+bool acl_step_adds_by_name(const struct acl_step *s, const struct acl *listed)
 {
-    return g_strdup_printf("%d %d %d %d\n%s\n%s\n%s", r->type, r->pattern, e->operation, e->permission, r->name,
-            e->host, e->principal);
+    for (guint i = 0; i < s->entries->len; i++) {
+        const struct acl *acl = &g_array_index(s->entries, struct acl, i);
+        if (acl_may_be_listed_as(acl, listed) && acls_contain(s->after, acl))
+            return true;
+    }
+    return false;
 }
 
+static bool shows_entry(const struct acl_step *s, const GArray *now, const struct acl *acl, bool has_numbers)
+{
+    bool is_wanted = acls_contain(s->after, acl);
+    if (!has_numbers)
+        return acls_contain(now, acl) == is_wanted;
+    guint numbered = acls_count_numbered(now, acl), numbered_before = acls_count_numbered(s->before, acl);
+    if (is_wanted)
+        return acls_contain(now, acl) || numbered > 0;
+    if (acls_contain(now, acl))
+        return acl_step_adds_by_name(s, acl);
+    if (acls_contain(s->before, acl))
+        return true;
+    return numbered_before == 0 ? numbered == 0 : numbered != numbered_before;
+}
+
+bool acl_step_is_shown(const struct acl_step *s, const GArray *now, bool has_numbers)
+{
+    for (guint i = 0; i < s->entries->len; i++)
+        if (!shows_entry(s, now, &g_array_index(s->entries, struct acl, i), has_numbers))
+            return false;
+    return true;
+}
+
+/* --apply has already refused the names that a cluster would list under a number. */
 static bool shows_steps(const struct admin *a, const struct DescribeAclsResponse *response, const GPtrArray *steps)
 {
-    g_autoptr(GHashTable) listed = text_set_new();
-    WIRE_FOREACH (r, response->Resources)
-        WIRE_FOREACH (e, r->Acls) {
-            const struct acl entry = {(char *)e->Principal, (char *)e->Host, e->Operation, e->PermissionType};
-            g_hash_table_add(
-                    listed, acl_key(&(struct acl_resource){r->ResourceType, r->PatternType, r->ResourceName}, &entry));
-        }
+    g_autoptr(GHashTable) listed =
+            g_hash_table_new_full(g_str_hash, g_str_equal, g_free, (GDestroyNotify)g_array_unref);
+    WIRE_FOREACH (r, response->Resources) {
+        char *key = g_strdup_printf("%d %d %s", r->ResourceType, r->PatternType, r->ResourceName);
+        GArray *acls = g_hash_table_lookup(listed, key);
+        acls = acls ? g_array_ref(acls) : acls_decode(NULL);
+        g_hash_table_insert(listed, key, acls);
+        WIRE_FOREACH (e, r->Acls)
+            acls_add(acls, &(struct acl){(char *)e->Principal, (char *)e->Host, e->Operation, e->PermissionType});
+    }
     for (guint i = 0; i < steps->len; i++) {
         const struct acl_step *s = steps->pdata[i];
         g_autofree char *name = resource_real_name(&a->dialect, s->resource.name);
-        const struct acl_resource resource = {s->resource.type, s->resource.pattern, name};
-        for (guint k = 0; k < s->entries->len; k++) {
-            g_autofree char *key = acl_key(&resource, &g_array_index(s->entries, struct acl, k));
-            if (g_hash_table_contains(listed, key) != is_addition(s))
-                return false;
-        }
+        g_autofree char *key = g_strdup_printf("%d %d %s", s->resource.type, s->resource.pattern, name);
+        if (!acl_step_is_shown(s, g_hash_table_lookup(listed, key), /* has_numbers= */ false))
+            return false;
     }
     return true;
 }

@@ -1,12 +1,14 @@
 /* Altering the ACLs of one resource. */
 #include <errno.h>
 #include <string.h>
+#include <unistd.h>
 #include "controller/admin/acls/acl_advice.h"
 #include "controller/admin/acls/acl_batch.h"
 #include "controller/admin/acls/acl_checks.h"
 #include "controller/admin/acls/acl_numbers.h"
 #include "controller/admin/acls/acl_review.h"
 #include "controller/admin/last_reads.h"
+#include "controller/admin/record.h"
 #include "controller/admin/undo.h"
 #include "controller/admin/undo_script.h"
 #include "controller/admin/writer.h"
@@ -25,6 +27,7 @@ struct acl_update {
     GArray *before, *after; /* struct acl */
     GArray *listed;         /* the old entries as the cluster lists them; `before` may have names for numbers */
     bool has_numbers;       /* the cluster may list a name under a number (acl_numbers.h) */
+    struct acl_step change; /* while requests are sent: all additions and removals; it borrows its arrays */
 };
 
 /* Adds to `to` the entries of `some` that are neither in `to` nor in `except`. `some` and `except` may be NULL. */
@@ -193,22 +196,17 @@ static void assume_names(struct acl_update *u, struct plan *plan)
     }
 }
 
-/* Returns whether the numbered entry `listed` could be one that the write adds by name. */
-static bool is_added_by_name(const struct acl_update *u, const struct acl *listed)
+static GArray *changed_entries(const struct acl_update *u)
 {
-    for (guint i = 0; u->has_numbers && i < u->after->len; i++) {
-        const struct acl *acl = &g_array_index(u->after, struct acl, i);
-        if (!acls_contain(u->before, acl) && acl_may_be_listed_as(acl, listed))
-            return true;
-    }
-    return false;
+    GArray *changed = acls_decode(NULL);
+    add_except(changed, u->before, u->after);
+    add_except(changed, u->after, u->before);
+    return changed;
 }
 
 static bool changes_named_principal(const struct acl_update *u)
 {
-    g_autoptr(GArray) changed = acls_decode(NULL);
-    add_except(changed, u->before, u->after);
-    add_except(changed, u->after, u->before);
+    g_autoptr(GArray) changed = changed_entries(u);
     for (guint i = 0; u->has_numbers && i < changed->len; i++)
         if (acl_is_named(&g_array_index(changed, struct acl, i)))
             return true;
@@ -417,80 +415,42 @@ static void put_znodes(const struct admin *a, void *state, struct plan *plan)
 
 /* ---- as CreateAcls and then DeleteAcls, so that the resource is never without entries in between ---- */
 
-static void create_acls(const struct admin *a, const struct acl_update *u, struct plan *plan)
+/* Sends the entries as a batch of one step, unless there are none or an earlier request has failed. Returns what
+ * acl_batch_send() returns. */
+static bool send_step(const struct admin *a, struct acl_step step, GArray *entries, bool removes, struct plan *plan)
 {
-    g_autoptr(Request) r = request_new(&CreateAclsRequest_message, WITH_PATTERN_TYPES);
-    struct CreateAclsRequest *body = r->body;
-    for (guint i = 0; i < u->after->len; i++) {
-        const struct acl *acl = &g_array_index(u->after, struct acl, i);
-        if (!acls_contain(u->before, acl))
-            *wire_add(r->memory, body->Creations) = (struct CreateAclsRequest_AclCreation){u->resource->type, u->name,
-                    u->resource->pattern, acl->principal, acl->host, acl->operation, acl->permission};
-    }
-    if (body->Creations.n > 0)
-        writer_send(a, TO_CONTROLLER, r, (size_t)body->Creations.n, NULL, plan);
+    g_autoptr(GPtrArray) batch = g_ptr_array_new();
+    step.entries = entries;
+    step.removes = removes;
+    g_ptr_array_add(batch, &step);
+    uid_t user = a->write->request ? a->write->request->user : getuid();
+    return entries->len > 0 && plan->type != PLAN_REFUSE && acl_batch_send(a, batch, user, plan);
 }
 
-/* Adds a DeleteAcls filter that sets every field, so that it matches only this entry. */
-static void add_filter(Request *r, const struct acl_update *u, const struct acl *acl)
+/* Deletes the entries that `after` lacks. One that the cluster may list under a number gets its own request, so that a
+ * mistyped name stops the write. */
+static void delete_acls(const struct admin *a, const struct acl_update *u, GArray *added, struct plan *plan)
 {
-    *wire_add(r->memory, ((struct DeleteAclsRequest *)r->body)->Filters) =
-            (struct DeleteAclsRequest_DeleteAclsFilter){u->resource->type, u->name, u->resource->pattern,
-                    acl->principal, acl->host, acl->operation, acl->permission};
-}
-
-/* Deletes one entry that the cluster may list under a number. If the filter matches nothing, Kafka reports no error,
- * but this function does, because the access would stay. */
-static void delete_by_name(const struct admin *a, const struct acl_update *u, const struct acl *acl, struct plan *plan)
-{
-    g_autoptr(Request) r = request_new(&DeleteAclsRequest_message, WITH_PATTERN_TYPES);
-    add_filter(r, u, acl);
-    g_autoptr(GArray) results = writer_call(a, TO_CONTROLLER, r, 1, NULL, plan);
-    g_autofree char *line = acl_line(acl);
-    bool has_no_match = results->len == 1 && g_array_index(results, struct result, 0).code == KERR_NONE;
-    if (has_no_match)
-        outcome_failed(a, plan, ENOENT,
-                "this resource has no entry \"%s\", also not under a number: see .state/tables/acls", text_clip(line));
-    for (guint i = 0; !has_no_match && i < results->len; i++)
-        writer_result(a, r, &g_array_index(results, struct result, i), NULL, plan);
-}
-
-static void delete_acls(const struct admin *a, const struct acl_update *u, struct plan *plan)
-{
-    g_autoptr(Request) r = request_new(&DeleteAclsRequest_message, WITH_PATTERN_TYPES);
-    const struct DeleteAclsRequest *body = r->body;
+    g_autoptr(GArray) removed = acls_decode(NULL);
     bool may_delete_added = false;
-    for (guint i = 0; i < u->before->len && plan->type != PLAN_REFUSE; i++) {
+    for (guint i = 0; i < u->before->len; i++) {
         const struct acl *acl = &g_array_index(u->before, struct acl, i);
         if (acls_contain(u->after, acl))
             continue;
-        may_delete_added |= is_added_by_name(u, acl);
-        if (acls_contain(u->listed, acl))
-            add_filter(r, u, acl);
-        else
-            delete_by_name(a, u, acl, plan);
+        may_delete_added |= u->has_numbers && acl_step_adds_by_name(&u->change, acl);
+        g_autoptr(GArray) by_name = acls_decode(NULL);
+        acls_add(acls_contain(u->listed, acl) ? removed : by_name, acl);
+        send_step(a, u->change, by_name, /* removes= */ true, plan);
     }
-    if (body->Filters.n == 0 || plan->type == PLAN_REFUSE)
-        return;
-    writer_send(a, TO_CONTROLLER, r, (size_t)body->Filters.n, NULL, plan);
+    send_step(a, u->change, removed, /* removes= */ true, plan);
     if (!may_delete_added)
         return;
-    create_acls(a, u, plan);
+    struct acl_step again = u->change;
+    again.before = added; /* The first request has stored these entries, so a failure must not take them back. */
+    send_step(a, again, added, /* removes= */ false, plan);
     if (plan->type != PLAN_REFUSE)
         plan_warn(plan, "the cluster lists principals under numbers, so an entry that was written by name in place of "
                         "its number was absent for a moment");
-}
-
-static bool shows_entry(const struct acl_update *u, const GArray *now, const struct acl *acl)
-{
-    bool is_wanted = acls_contain(u->after, acl);
-    if (!u->has_numbers)
-        return acls_contain(now, acl) == is_wanted;
-    if (is_wanted)
-        return acls_contain(now, acl) || acls_count_numbered(now, acl) > 0 || acls_contain(u->listed, acl);
-    if (!acls_contain(u->listed, acl))
-        return acls_count_numbered(now, acl) != acls_count_numbered(u->listed, acl);
-    return !acls_contain(now, acl) || is_added_by_name(u, acl);
 }
 
 static bool shows_acls(struct mirror *m, const void *arg)
@@ -498,12 +458,7 @@ static bool shows_acls(struct mirror *m, const void *arg)
     const struct acl_update *u = arg;
     g_autoptr(Bytes) data = lookup_data(m, u->path);
     g_autoptr(GArray) now = acls_decode(data);
-    const GArray *sides[] = {u->before, u->after};
-    for (size_t side = 0; side < G_N_ELEMENTS(sides); side++)
-        for (guint i = 0; i < sides[side]->len; i++)
-            if (!shows_entry(u, now, &g_array_index(sides[side], struct acl, i)))
-                return false;
-    return true;
+    return acl_step_is_shown(&u->change, now, u->has_numbers);
 }
 
 static void check_for_requests(const struct admin *a, void *state, struct plan *plan)
@@ -520,13 +475,28 @@ static void check_for_requests(const struct admin *a, void *state, struct plan *
 static void send_requests(const struct admin *a, void *state, struct plan *plan)
 {
     struct acl_update *u = state;
+    struct record *record = plan->record;
+    g_autoptr(GArray) added = acls_decode(NULL), changed = changed_entries(u);
+    add_except(added, u->after, u->before);
+    u->change = (struct acl_step){.resource = *u->resource, .before = u->listed, .after = u->after, .entries = changed};
     note_own_write(a, u, plan);
-    create_acls(a, u, plan);
-    if (plan->type != PLAN_REFUSE)
-        delete_acls(a, u, plan);
+    bool lacks_deny = send_step(a, u->change, added, /* removes= */ false, plan);
+    if (plan->type == PLAN_REFUSE) /* The old entries stay. */
+        add_except(u->after, u->before, NULL);
+    else
+        delete_acls(a, u, added, plan);
+    /* Wait even if everything was taken back, because a poll may have seen the entries in the meantime. */
+    bool is_applied = record->applied;
+    record->applied |= lacks_deny;
     admin_await_shown(a, u->path, shows_acls, u, plan);
     last_reads_end_requests(a, u->path, plan);
-    if (plan->type == PLAN_REFUSE) { /* Set `after` to the current entries, so the undo covers only what was applied. */
+    record->applied = is_applied;
+    if (lacks_deny) { /* Take the undo from the results, because the entries that remain can forbid reading the ACLs. */
+        plan->refusal = REFUSAL_FINAL;
+        record_forget_undo(record);
+        undo(a, u, plan);
+    } else if (plan->type == PLAN_REFUSE) {
+        /* Set `after` to the current entries, so the undo covers only what was applied. */
         g_autoptr(Bytes) now = lookup_data(a->mirror, u->path);
         g_array_unref(u->after);
         u->after = acls_decode(now);
