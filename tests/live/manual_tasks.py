@@ -60,6 +60,7 @@ def groups(c):
 
 @story
 def access(c):
+    c.topic('ledger')
     run(c, 'Give or take access')
     c.shows('acls ledger', 'none')
     c.login('auditor', 'none')
