@@ -130,7 +130,8 @@ static void append_opposition(const struct acl_preview *p, const struct acl *acl
     const char *state = permission == ACL_ALLOW ? "allowed" : "denied";
     g_autoptr(GPtrArray) files = opposing_files(p, acl, permission);
     bool is_whole = files->len > 0 && is_wholly_opposed(p, acl, permission);
-    g_autofree char *term = g_strdup_printf("whether other entries undo that %s", clause->str);
+    g_autofree char *term =
+            g_strdup_printf("whether other entries cancel that %s in %s", clause->str, p->change->path + 1);
     bool was_whole = review_has_term(p->review->confirmed, term);
     if (is_whole && (was_whole || !p->review->confirmed))
         review_bind(p->review, term, "they do");
