@@ -83,6 +83,13 @@ static const struct operation_case operations[] = {
                 .undo_of_first = LEFT_OUT("an election cannot be reverted")},
 };
 
+/* There is no client that could have logged in. */
+char *__wrap_client_principal(struct client *c, bool *ret_is_certain);
+char *__wrap_client_principal(struct client *c, bool *ret_is_certain)
+{
+    return NULL;
+}
+
 enum outcome { DONE, REFUSED, UNKNOWN };
 
 struct fault {
