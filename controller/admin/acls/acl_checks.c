@@ -140,7 +140,7 @@ void acl_warn_of_own_loss(const struct admin *a, const struct acl_file_change *c
     for (guint i = 0; principal && i < entries->len; i++)
         find_loss(s, &change->resource, entries->pdata[i], principal, &loss);
     if (loss.host) {
-        g_autofree char *subject = g_strconcat(text_clip(principal), ", the principal of this connection,", NULL);
+        g_autofree char *subject = g_strconcat(principal, ", the principal of this connection,", NULL);
         warn_of_loss(type, subject, &loss, plan);
         return;
     }
