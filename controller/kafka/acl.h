@@ -38,7 +38,7 @@ enum {
 /* A set of operations has one bit for each, as in Kafka's responses. */
 #define OPERATION_BIT(operation) (1U << (operation))
 #define FOREACH_OPERATION(name, set)                                                                                   \
-    for (int8_t name = OPERATION_READ; name < N_OPERATIONS; name++)                                                    \
+    for (int8_t name = OPERATION_READ; name < (int8_t)N_OPERATIONS; name++)                                            \
         if ((set) & OPERATION_BIT(name))
 
 struct acl {

@@ -56,7 +56,7 @@ access() { cat "$H/.state/topics/$1/access"; }
 
 @test "an Allow that the same directory adds, or an ignored file, counts too" {
     stored "$PREFIX/o" 'Allow Read * User:anna'
-    echo kafka-acl-extended >$R/.kafkafsignore
+    echo kafka-acl-extended >"$R/.kafkafsignore"
     wanted $LITERAL/orders 'Deny Read * User:eve'
     wanted "$LITERAL/*" 'Allow Read * User:anna'
     line_of $LITERAL/orders
@@ -204,6 +204,7 @@ EOF
 }
 
 @test "access fails if a file that applies to the topic is not valid" {
+    # shellcheck disable=SC2034 # `reason` reads M.
     H=$W/far M=$W/far
     mkdir "$H"
     "$KAFKAFS" --brokers=1 --wait -o raw "$W/raw" "$H" 3>&- 4>&-

@@ -70,16 +70,22 @@ struct acl_preview {
     struct plan *plan;
 };
 
+/* Returns the set of the resource's operations that the entry names, without those that it only implies. */
+static unsigned named_operations(const struct acl_preview *p, const struct acl *acl)
+{
+    const unsigned all = acl_operations_of(p->change->resource.type);
+    return acl->operation == OPERATION_ALL ? all : all & OPERATION_BIT(acl->operation);
+}
+
 /* Returns the files (struct acl_file *) whose entries still decide for `permission` where the entry applies. */
 static GPtrArray *opposing_files(const struct acl_preview *p, const struct acl *acl, int8_t permission)
 {
     const struct acl_question scope = {p->change->resource, acl->principal, acl->host, 0};
-    /* A new Allow is also meant to give the operations that it implies, whereas other changes concern only their own.
-     */
-    bool is_new_allow = acl->permission == ACL_ALLOW && permission == ACL_DENY;
-    unsigned operations = acl_covered_operations(acl->operation, is_new_allow ? ACL_ALLOW : ACL_DENY);
-    g_autoptr(GArray) overlaps = acl_model_overlaps(
-            p->states->after, &scope, operations & acl_operations_of(scope.resource.type), permission);
+    unsigned operations = named_operations(p, acl);
+    /* A new Allow is also meant to give what it implies. A client cannot read a topic that it may not describe. */
+    if (acl->permission == ACL_ALLOW && permission == ACL_DENY)
+        operations = acl_covered_operations(acl->operation, ACL_ALLOW) & acl_operations_of(scope.resource.type);
+    g_autoptr(GArray) overlaps = acl_model_overlaps(p->states->after, &scope, operations, permission);
     GPtrArray *files = g_ptr_array_new();
     const struct acl_file *last = NULL;
     for (guint i = 0; i < overlaps->len; i++) {
@@ -95,8 +101,7 @@ static GPtrArray *opposing_files(const struct acl_preview *p, const struct acl *
 static bool is_wholly_opposed(const struct acl_preview *p, const struct acl *acl, int8_t permission)
 {
     struct acl_question q = {p->change->resource, acl->principal, acl->host, 0};
-    FOREACH_OPERATION (
-            operation, acl_covered_operations(acl->operation, ACL_DENY) & acl_operations_of(q.resource.type)) {
+    FOREACH_OPERATION (operation, named_operations(p, acl)) {
         q.operation = operation;
         if (acl_model_decide(p->states->after, &q).permission != permission)
             return false;

@@ -44,7 +44,7 @@ AclStates *acl_states_of_change(const struct admin *a, const struct acl_file_cha
 AclStates *acl_states_of_all(const struct admin *a, const GArray *changes)
 {
     AclStates *s = states_new();
-    for (int8_t type = ACL_RESOURCE_TOPIC; type < N_RESOURCE_TYPES; type++)
+    for (int8_t type = ACL_RESOURCE_TOPIC; type < (int8_t)N_RESOURCE_TYPES; type++)
         note_failure(
                 s, acls_read(a->write->query, &(struct acl_resource){type, PATTERN_LITERAL, "*"}, NULL, s->before));
     apply_changes(s, a->write->query, &g_array_index(changes, struct acl_file_change, 0), changes->len);

@@ -79,7 +79,7 @@ static void test_the_overlaps_show_whether_any_member_gets_a_permission(void **s
         g_autoptr(AclModel) m = random_model(random);
         const struct acl_question scope = {PICK(random, resources), PICK(random, principals), PICK(random, hosts),
                 g_rand_boolean(random) ? OPERATION_READ : OPERATION_DESCRIBE};
-        for (int8_t permission = ACL_DENY; permission <= ACL_ALLOW; permission++) {
+        for (int8_t permission = ACL_DENY; permission <= (int8_t)ACL_ALLOW; permission++) {
             bool expected = some_member_gets(m, &scope, permission);
             if (some_overlap_gets(m, &scope, permission) != expected)
                 fail_msg("round %d, permission %d: expected %d", round, permission, expected);
