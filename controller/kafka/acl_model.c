@@ -8,7 +8,7 @@
 struct acl_model {
     /* For each type of resource, these map a name to its struct acl_file. Copies of a model share the files. */
     GTree *literal[N_RESOURCE_TYPES], *prefixed[N_RESOURCE_TYPES];
-    size_t longest_prefix; /* No longer part of a name needs to be looked up. */
+    uint64_t prefix_lengths; /* It has length_bit() of each prefix, so that most parts of a name need no lookup. */
     bool has_networks, networks_match;
 };
 
@@ -25,6 +25,11 @@ unsigned acl_covered_operations(int8_t operation, int8_t permission)
 }
 
 /* ---- building the index ---- */
+
+static uint64_t length_bit(size_t len)
+{
+    return UINT64_C(1) << len % 64;
+}
 
 static void file_clear(void *item)
 {
@@ -72,7 +77,7 @@ AclModel *acl_model_copy(const AclModel *m)
         g_tree_foreach(m->literal[type], share_file, copy->literal[type]);
         g_tree_foreach(m->prefixed[type], share_file, copy->prefixed[type]);
     }
-    copy->longest_prefix = m->longest_prefix;
+    copy->prefix_lengths = m->prefix_lengths;
     copy->has_networks = m->has_networks;
     copy->networks_match = m->networks_match;
     return copy;
@@ -106,7 +111,7 @@ void acl_model_put(AclModel *m, const struct acl_resource *r, const char *path, 
     }
     g_array_sort(file->acls, compare_principals);
     if (r->pattern == PATTERN_PREFIXED)
-        m->longest_prefix = MAX(m->longest_prefix, strlen(r->name));
+        m->prefix_lengths |= length_bit(strlen(r->name));
     g_tree_replace(tree, (char *)file->resource.name, file);
 }
 
@@ -159,10 +164,11 @@ static GPtrArray *covering_files(const AclModel *m, const struct acl_resource *r
     GPtrArray *files = g_ptr_array_new();
     if (!acl_resource_is_pattern(r))
         add_file(files, m->literal[r->type], r->name);
-    g_autofree char *prefix = g_strndup(r->name, is_wildcard(r) ? 0 : m->longest_prefix);
+    g_autofree char *prefix = g_strdup(is_wildcard(r) ? "" : r->name);
     for (size_t len = strlen(prefix); len > 0; len--) {
         prefix[len] = '\0';
-        add_file(files, m->prefixed[r->type], prefix);
+        if (m->prefix_lengths & length_bit(len))
+            add_file(files, m->prefixed[r->type], prefix);
     }
     add_file(files, m->literal[r->type], ANY_NAME);
     return files;
@@ -225,6 +231,16 @@ bool acl_model_host_matches(const AclModel *m, const char *host)
     return acl_host_is_valid(host) && (m->networks_match || !acl_host_is_network(host));
 }
 
+static void note_entry(struct acl_decision *d, const struct acl *acl, const struct acl_file *file)
+{
+    const unsigned covered = acl_covered_operations(acl->operation, acl->permission);
+    const unsigned decided = d->operations[ACL_DENY] | d->operations[acl->permission];
+    FOREACH_OPERATION (operation, covered & ~decided)
+        d->files[operation] = file;
+    d->operations[acl->permission] |= covered;
+    d->operations[ACL_ALLOW] &= ~d->operations[ACL_DENY];
+}
+
 struct acl_decision acl_model_decide(const AclModel *m, const struct acl_question *q)
 {
     struct acl_decision decision = {0};
@@ -233,12 +249,8 @@ struct acl_decision acl_model_decide(const AclModel *m, const struct acl_questio
         g_autoptr(GPtrArray) entries = entries_for(files->pdata[i], q->principal, /* also_narrower= */ false);
         for (guint k = 0; k < entries->len; k++) {
             const struct acl *acl = entries->pdata[k];
-            bool applies = (acl_covered_operations(acl->operation, acl->permission) & OPERATION_BIT(q->operation)) &&
-                           acl_host_contains(acl->host, q->host) && acl_model_host_matches(m, acl->host);
-            if (applies && acl->permission == ACL_DENY)
-                return (struct acl_decision){ACL_DENY, files->pdata[i]};
-            if (applies && !decision.file)
-                decision = (struct acl_decision){ACL_ALLOW, files->pdata[i]};
+            if (acl_host_contains(acl->host, q->host) && acl_model_host_matches(m, acl->host))
+                note_entry(&decision, acl, files->pdata[i]);
         }
     }
     return decision;
@@ -267,16 +279,13 @@ GArray *acl_model_overlaps(const AclModel *m, const struct acl_question *scope, 
         g_autoptr(GPtrArray) entries = entries_for(file, scope->principal, /* also_narrower= */ true);
         for (guint k = 0; k < entries->len; k++) {
             const struct acl *acl = entries->pdata[k];
-            struct acl_overlap overlap = {*scope, file};
-            if (acl->permission != permission || !acl_model_host_matches(m, acl->host) ||
-                    !narrow_to_entry(&overlap.question, acl))
-                continue;
+            struct acl_overlap overlap = {
+                    *scope, acl_covered_operations(acl->operation, permission) & operations, file};
             if (i >= n_covering)
                 overlap.question.resource = file->resource;
-            FOREACH_OPERATION (operation, acl_covered_operations(acl->operation, permission) & operations) {
-                overlap.question.operation = operation;
+            if (acl->permission == permission && overlap.operations != 0 && acl_model_host_matches(m, acl->host) &&
+                    narrow_to_entry(&overlap.question, acl))
                 g_array_append_val(overlaps, overlap);
-            }
         }
     }
     return overlaps;

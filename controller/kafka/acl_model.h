@@ -23,12 +23,12 @@ struct acl_file {
 struct acl_question {
     struct acl_resource resource;
     const char *principal, *host;
-    int8_t operation;
 };
 
+/* The answer for all operations. An operation that no entry decides is in neither set, and has no file. */
 struct acl_decision {
-    int8_t permission;           /* ACL_ALLOW, ACL_DENY, or 0 if no entry decides the question */
-    const struct acl_file *file; /* Of the files with a deciding entry, this one has the narrowest resource. */
+    unsigned operations[ACL_ALLOW + 1];         /* For each permission, the set of the operations that get it. */
+    const struct acl_file *files[N_OPERATIONS]; /* The file with the narrowest resource that has a deciding entry. */
 };
 
 typedef struct acl_model AclModel;
@@ -54,13 +54,14 @@ bool acl_resource_is_pattern(const struct acl_resource *r);
  * the files that apply to only some of a pattern's names follow. */
 GPtrArray *acl_model_files(const AclModel *m, const struct acl_resource *r, bool also_narrower);
 
-/* An operation, and the resources, principals and hosts that an entry of `file` has in common with another entry. */
+/* What an entry of `file` has in common with another entry. */
 struct acl_overlap {
     struct acl_question question;
+    unsigned operations;
     const struct acl_file *file;
 };
-/* Finds the entries with this permission that overlap the resource, principal and host of `scope`. Returns a struct
- * acl_overlap for each of them and each of `operations` that it applies to. The result borrows from `m` and `scope`. */
+/* Returns a struct acl_overlap for each entry with this permission that applies to a part of `scope` and to any of
+ * `operations`. The result borrows from `m` and `scope`. */
 GArray *acl_model_overlaps(const AclModel *m, const struct acl_question *scope, unsigned operations, int8_t permission);
 
 /* Returns the set of the operations that an entry applies to. An Allow also covers those that its operation implies. */

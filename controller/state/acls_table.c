@@ -106,28 +106,28 @@ static void add_host(void *host, void *unused, void *hosts)
     g_hash_table_add(hosts, host);
 }
 
-/* Appends the row for this question if an entry decides it, and not for `usual`. Returns the decided permission. */
-static int8_t append_decision(GString *out, const AclModel *model, const struct acl_question *q, int8_t usual)
+/* Appends a row for each operation that an entry decides, unless `usual` has the same answer. */
+static struct acl_decision append_decision(
+        GString *out, const AclModel *model, const struct acl_question *q, const struct acl_decision *usual)
 {
     const struct acl_decision d = acl_model_decide(model, q);
-    if (d.file && d.permission != usual)
-        append_row(out, d.file->path, d.permission == ACL_ALLOW ? "Allow" : "Deny", acl_operation_name(q->operation),
-                q->host, q->principal);
-    return d.permission;
+    const unsigned allowed = d.operations[ACL_ALLOW] & ~usual->operations[ACL_ALLOW];
+    const unsigned denied = d.operations[ACL_DENY] & ~usual->operations[ACL_DENY];
+    FOREACH_OPERATION (operation, (allowed | denied) & acl_operations_of(ACL_RESOURCE_TOPIC))
+        append_row(out, d.files[operation]->path, allowed & OPERATION_BIT(operation) ? "Allow" : "Deny",
+                acl_operation_name(operation), q->host, q->principal);
+    return d;
 }
 
 static void append_principal(GString *out, const AclModel *model, struct acl_question q, GHashTable *host_set)
 {
     g_autoptr(GPtrArray) hosts = text_sorted_keys(host_set);
-    FOREACH_OPERATION (operation, acl_operations_of(ACL_RESOURCE_TOPIC)) {
-        q.operation = operation;
-        q.host = ACL_ANY_HOST;
-        const int8_t usual = append_decision(out, model, &q, 0);
-        for (guint i = 0; i < hosts->len; i++) {
-            q.host = hosts->pdata[i];
-            if (acl_model_host_matches(model, q.host))
-                append_decision(out, model, &q, usual);
-        }
+    q.host = ACL_ANY_HOST;
+    const struct acl_decision usual = append_decision(out, model, &q, &(struct acl_decision){0});
+    for (guint i = 0; i < hosts->len; i++) {
+        q.host = hosts->pdata[i];
+        if (acl_model_host_matches(model, q.host))
+            append_decision(out, model, &q, &usual);
     }
 }
 

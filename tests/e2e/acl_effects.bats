@@ -180,9 +180,9 @@ access() { cat "$H/.state/topics/$1/access"; }
     diff - <(access orders) <<EOF
 $LITERAL/* Allow DescribeConfigs * User:*
 $LITERAL/* Deny DescribeConfigs 10.0.0.9 User:*
+$LITERAL/* Allow DescribeConfigs * User:CN=b c
 $PREFIX/ord Allow Write 10.0.0.2 User:CN=b c
 $PREFIX/ord Allow Describe 10.0.0.2 User:CN=b c
-$LITERAL/* Allow DescribeConfigs * User:CN=b c
 $LITERAL/* Deny DescribeConfigs 10.0.0.9 User:CN=b c
 $LITERAL/orders Allow Read * User:anna
 $LITERAL/orders Allow Describe * User:anna

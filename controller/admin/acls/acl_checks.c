@@ -95,14 +95,15 @@ static void add_loss(struct own_loss *loss, unsigned operations, const char *hos
 static void find_loss(const AclStates *s, const struct acl_resource *r, const struct acl *acl, const char *principal,
         struct own_loss *loss)
 {
-    const struct acl_question scope = {*r, principal, acl->host, 0};
+    const struct acl_question scope = {*r, principal, acl->host};
     const unsigned needed = acl_covered_operations(acl->operation, acl->permission) & needed_operations(r->type);
     g_autoptr(GArray) allowed = acl_model_overlaps(s->before, &scope, needed, ACL_ALLOW);
     for (guint i = 0; i < allowed->len; i++) {
-        const struct acl_question *q = &g_array_index(allowed, struct acl_overlap, i).question;
-        if (acl_model_decide(s->before, q).permission == ACL_ALLOW &&
-                acl_model_decide(s->after, q).permission != ACL_ALLOW)
-            add_loss(loss, OPERATION_BIT(q->operation), q->host);
+        const struct acl_overlap *o = &g_array_index(allowed, struct acl_overlap, i);
+        const unsigned lost = o->operations & acl_model_decide(s->before, &o->question).operations[ACL_ALLOW] &
+                              ~acl_model_decide(s->after, &o->question).operations[ACL_ALLOW];
+        if (lost != 0)
+            add_loss(loss, lost, o->question.host);
     }
 }
 

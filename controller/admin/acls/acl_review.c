@@ -42,14 +42,10 @@ static bool cluster_denies_by_default(const struct admin *a)
     return brokers->len > 0;
 }
 
-static bool allows_everyone(const AclModel *m, const struct acl_resource *r)
+/* Returns whether the entries give this permission for each of the operations. */
+static bool decides_all(const AclModel *m, const struct acl_question *q, unsigned operations, int8_t permission)
 {
-    FOREACH_OPERATION (operation, acl_operations_of(r->type)) {
-        const struct acl_question q = {*r, ACL_ANY_PRINCIPAL, ACL_ANY_HOST, operation};
-        if (acl_model_decide(m, &q).permission != ACL_ALLOW)
-            return false;
-    }
-    return true;
+    return (acl_model_decide(m, q).operations[permission] & operations) == operations;
 }
 
 /* Returns whether the first entries of a file may lock out users who have had access without any ACL. */
@@ -57,7 +53,9 @@ static bool may_lock_out(const struct admin *a, const AclStates *s, const struct
 {
     g_autoptr(GPtrArray) files = acl_model_files(s->before, r, /* also_narrower= */ false);
     bool had_acls = files->len > 0 && !s->why_incomplete;
-    return !had_acls && !allows_everyone(s->after, r) && !cluster_denies_by_default(a);
+    const struct acl_question anybody = {*r, ACL_ANY_PRINCIPAL, ACL_ANY_HOST};
+    return !had_acls && !decides_all(s->after, &anybody, acl_operations_of(r->type), ACL_ALLOW) &&
+           !cluster_denies_by_default(a);
 }
 
 /* ---- entries that do not have their effect ---- */
@@ -80,7 +78,7 @@ static unsigned named_operations(const struct acl_preview *p, const struct acl *
 /* Returns the files (struct acl_file *) whose entries still decide for `permission` where the entry applies. */
 static GPtrArray *opposing_files(const struct acl_preview *p, const struct acl *acl, int8_t permission)
 {
-    const struct acl_question scope = {p->change->resource, acl->principal, acl->host, 0};
+    const struct acl_question scope = {p->change->resource, acl->principal, acl->host};
     unsigned operations = named_operations(p, acl);
     /* A new Allow is also meant to give what it implies. A client cannot read a topic that it may not describe. */
     if (acl->permission == ACL_ALLOW && permission == ACL_DENY)
@@ -90,23 +88,13 @@ static GPtrArray *opposing_files(const struct acl_preview *p, const struct acl *
     const struct acl_file *last = NULL;
     for (guint i = 0; i < overlaps->len; i++) {
         const struct acl_overlap *o = &g_array_index(overlaps, struct acl_overlap, i);
-        if (o->file == last || acl_model_decide(p->states->after, &o->question).permission != permission)
+        if (o->file == last ||
+                !(acl_model_decide(p->states->after, &o->question).operations[permission] & o->operations))
             continue;
         last = o->file;
         g_ptr_array_add(files, (void *)last);
     }
     return files;
-}
-
-static bool is_wholly_opposed(const struct acl_preview *p, const struct acl *acl, int8_t permission)
-{
-    struct acl_question q = {p->change->resource, acl->principal, acl->host, 0};
-    FOREACH_OPERATION (operation, named_operations(p, acl)) {
-        q.operation = operation;
-        if (acl_model_decide(p->states->after, &q).permission != permission)
-            return false;
-    }
-    return true;
 }
 
 /* Appends the names of the files. The whole preview names at most five different files, and counts the others. */
@@ -134,7 +122,8 @@ static void append_opposition(const struct acl_preview *p, const struct acl *acl
 {
     const char *state = permission == ACL_ALLOW ? "allowed" : "denied";
     g_autoptr(GPtrArray) files = opposing_files(p, acl, permission);
-    bool is_whole = files->len > 0 && is_wholly_opposed(p, acl, permission);
+    const struct acl_question all = {p->change->resource, acl->principal, acl->host};
+    bool is_whole = files->len > 0 && decides_all(p->states->after, &all, named_operations(p, acl), permission);
     g_autofree char *term =
             g_strdup_printf("whether other entries cancel that %s in %s", clause->str, p->change->path + 1);
     bool was_whole = review_has_term(p->review->confirmed, term);

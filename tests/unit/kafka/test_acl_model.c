@@ -45,27 +45,27 @@ static bool has_name(const struct acl_resource *r, const char *name)
     return g_str_equal(r->name, "*") || g_str_equal(r->name, name);
 }
 
-static bool some_member_gets(const AclModel *m, const struct acl_question *scope, int8_t permission)
+static bool some_member_gets(const AclModel *m, const struct acl_question *scope, unsigned asked, int8_t permission)
 {
     for (size_t n = 0; n < G_N_ELEMENTS(names); n++)
         for (size_t u = 0; u < G_N_ELEMENTS(users); u++)
             for (size_t h = 0; h < G_N_ELEMENTS(addresses); h++) {
-                const struct acl_question q = {
-                        {ACL_RESOURCE_TOPIC, PATTERN_LITERAL, names[n]}, users[u], addresses[h], scope->operation};
+                const struct acl_question q = {{ACL_RESOURCE_TOPIC, PATTERN_LITERAL, names[n]}, users[u], addresses[h]};
                 bool is_user = g_str_equal(scope->principal, "User:*") || g_str_equal(scope->principal, users[u]);
                 bool is_member =
                         is_user && has_name(&scope->resource, names[n]) && acl_host_contains(scope->host, q.host);
-                if (is_member && acl_model_decide(m, &q).permission == permission)
+                if (is_member && (acl_model_decide(m, &q).operations[permission] & asked))
                     return true;
             }
     return false;
 }
 
-static bool some_overlap_gets(const AclModel *m, const struct acl_question *scope, int8_t permission)
+static bool some_overlap_gets(const AclModel *m, const struct acl_question *scope, unsigned asked, int8_t permission)
 {
-    g_autoptr(GArray) overlaps = acl_model_overlaps(m, scope, OPERATION_BIT(scope->operation), permission);
+    g_autoptr(GArray) overlaps = acl_model_overlaps(m, scope, asked, permission);
     for (guint i = 0; i < overlaps->len; i++)
-        if (acl_model_decide(m, &g_array_index(overlaps, struct acl_overlap, i).question).permission == permission)
+        if (acl_model_decide(m, &g_array_index(overlaps, struct acl_overlap, i).question).operations[permission] &
+                asked)
             return true;
     return false;
 }
@@ -77,11 +77,11 @@ static void test_the_overlaps_show_whether_any_member_gets_a_permission(void **s
     int found = 0;
     for (int round = 0; round < ROUNDS; round++) {
         g_autoptr(AclModel) m = random_model(random);
-        const struct acl_question scope = {PICK(random, resources), PICK(random, principals), PICK(random, hosts),
-                g_rand_boolean(random) ? OPERATION_READ : OPERATION_DESCRIBE};
+        const struct acl_question scope = {PICK(random, resources), PICK(random, principals), PICK(random, hosts)};
+        const unsigned asked = OPERATION_BIT(g_rand_boolean(random) ? OPERATION_READ : OPERATION_DESCRIBE);
         for (int8_t permission = ACL_DENY; permission <= (int8_t)ACL_ALLOW; permission++) {
-            bool expected = some_member_gets(m, &scope, permission);
-            if (some_overlap_gets(m, &scope, permission) != expected)
+            bool expected = some_member_gets(m, &scope, asked, permission);
+            if (some_overlap_gets(m, &scope, asked, permission) != expected)
                 fail_msg("round %d, permission %d: expected %d", round, permission, expected);
             found += expected;
         }
@@ -91,7 +91,7 @@ static void test_the_overlaps_show_whether_any_member_gets_a_permission(void **s
 
 static void test_a_copy_changes_alone(void **state)
 {
-    const struct acl_question q = {resources[4], "User:a", "*", OPERATION_READ};
+    const struct acl_question q = {resources[4], "User:a", "*"};
     g_autoptr(GArray) acls = acls_decode(NULL);
     acls_add(acls, &(struct acl){(char *)"User:a", (char *)"*", OPERATION_READ, ACL_ALLOW});
     g_autoptr(AclModel) m = acl_model_new();
@@ -99,9 +99,9 @@ static void test_a_copy_changes_alone(void **state)
     g_autoptr(AclModel) replaced = acl_model_copy(m), emptied = acl_model_copy(m);
     acl_model_put(replaced, &q.resource, "/new", acls);
     acl_model_put(emptied, &q.resource, "/old", NULL);
-    assert_string_equal(acl_model_decide(m, &q).file->path, "/old");
-    assert_string_equal(acl_model_decide(replaced, &q).file->path, "/new");
-    assert_null(acl_model_decide(emptied, &q).file);
+    assert_string_equal(acl_model_decide(m, &q).files[OPERATION_READ]->path, "/old");
+    assert_string_equal(acl_model_decide(replaced, &q).files[OPERATION_READ]->path, "/new");
+    assert_null(acl_model_decide(emptied, &q).files[OPERATION_READ]);
 }
 
 int main(void)
