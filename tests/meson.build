@@ -7,6 +7,9 @@ subdir('unit')
 subdir('simulation')
 subdir('bench')
 
+# tests/java/acl_model.bats compares its answers with Kafka's.
+executable('acl_answers', 'java/acl_answers.c', include_directories: root, dependencies: kafka_dep)
+
 # libraries that tests preload into kafkafs, and the checker of recorded histories
 if get_option('b_sanitize') == 'none'
     shared_module('shim', 'fault/shim.c', name_prefix: '', dependencies: cc.find_library('dl', required: false))
