@@ -36,6 +36,14 @@ def acls(c):
             for pattern, kind, name, permission, operation, host, principal, *_ in c.rows('acl-rows')]
 
 
+def access(acl_rows, topic):
+    """The rows of topics/T/access, from those of tables/acls. It handles only Allow entries for any host and one user."""
+    operations = 'Read', 'Write', 'Create', 'Delete', 'Alter', 'Describe', 'DescribeConfigs', 'AlterConfigs'
+    covered = {'All': operations, 'Read': ('Read', 'Describe'), 'DescribeConfigs': ('DescribeConfigs',)}
+    return [[file, permission, operation, host, principal] for file, permission, granted, host, principal in acl_rows
+            if file in (f'kafka-acl/Topic/{topic}', 'kafka-acl/Topic/*') for operation in covered[granted]]
+
+
 def disks(c):
     return [[broker, size, '-' if total == '-' else KNOWN, total, path] for broker, size, total, path in c.rows('disk-rows')]
 
