@@ -12,13 +12,22 @@ struct network {
     unsigned bits;
 };
 
-/* Parses the IPv6 address at the start of the text. Like Java, it accepts brackets and ignores a scope, as in `%eth0`.
- */
+/* Parses the IPv6 address before the slash, if there is one. Like Java, it accepts brackets and any number of leading
+ * zeros, and ignores a scope such as `%eth0`. */
 static bool parse_ipv6(const char *text, struct in6_addr *ret)
 {
-    const char *start = text + (*text == '[');
-    g_autofree char *bare = g_strndup(start, strcspn(start, "]%/"));
-    return inet_pton(AF_INET6, bare, ret) == 1;
+    const char *end = text + strcspn(text, "/");
+    if (*text == '[' && end[-1] == ']') {
+        text++;
+        end--;
+    }
+    g_autoptr(GString) bare = g_string_new(NULL);
+    for (const char *c = text; c < end && *c != '%'; c++) {
+        bool begins_number = bare->len == 0 || !g_ascii_isxdigit(bare->str[bare->len - 1]);
+        if (!(begins_number && *c == '0' && g_ascii_isxdigit(c[1])))
+            g_string_append_c(bare, *c);
+    }
+    return inet_pton(AF_INET6, bare->str, ret) == 1;
 }
 
 char *acl_host_java_spelling(const char *host)
@@ -54,9 +63,10 @@ static bool parse_network(const char *host, struct network *ret)
 {
     if (ret->family == AF_INET6) {
         const char *prefix = strchr(host, '/') + 1;
-        prefix += *prefix == '+';
+        bool is_negative = *prefix == '-'; /* Java reads -0 as 0. */
+        prefix += is_negative || *prefix == '+';
         return parse_ipv6(host, &ret->address) && !IN6_IS_ADDR_V4MAPPED(&ret->address) &&
-               take_number(&prefix, SIZE_MAX, '\0', 128, &ret->bits);
+               take_number(&prefix, SIZE_MAX, '\0', is_negative ? 0 : 128, &ret->bits);
     }
     for (unsigned i = 0, byte; i < 4; i++) {
         if (!take_number(&host, 3, i < 3 ? '.' : '/', UINT8_MAX, &byte))
