@@ -32,12 +32,12 @@ static void put(AclModel *m, char **fields)
 /* The fields are TYPE NAME OPERATION HOST PRINCIPAL. */
 static const char *decide(const AclModel *m, char **fields)
 {
-    const struct acl_question q = {
-            {number(fields[0]), PATTERN_LITERAL, fields[1]}, fields[4], fields[3], number(fields[2])};
-    const int8_t permission = acl_model_decide(m, &q).permission;
-    if (permission == 0)
-        return "undecided";
-    return permission == ACL_ALLOW ? "allowed" : "denied";
+    const struct acl_question q = {{number(fields[0]), PATTERN_LITERAL, fields[1]}, fields[4], fields[3]};
+    const struct acl_decision decision = acl_model_decide(m, &q);
+    const unsigned asked = OPERATION_BIT(number(fields[2]));
+    if (decision.operations[ACL_DENY] & asked)
+        return "denied";
+    return decision.operations[ACL_ALLOW] & asked ? "allowed" : "undecided";
 }
 
 int main(int argc, char **argv)

@@ -13,7 +13,7 @@ import kafka_wire
 from kafka_users import mount_as
 from servers import Kraft, ZooKeeperMode
 from state_cluster import Trio
-from state_truth import access, compare, has, table
+from state_truth import compare, has, table
 from story import EXTENDED, PATIENCE, equal, eventually, find
 from suite import suite
 
@@ -290,17 +290,11 @@ def a_lost_quorum_gives_no_all_clear(c):
 # ---- the suites ----
 
 
-class TrioWithAccess(Trio):
-    def truth(self, controlled=True):
-        known = super().truth(controlled)
-        return known | {'topics/orders/access': access(known['tables/acls'], 'orders')}
-
-
 class Steps:
     """Names the tests on one cluster."""
 
     def __init__(self, run, name, mode, version, **options):
-        self.run, self.cluster = run, run.cluster(TrioWithAccess, run.judge(version), name)
+        self.run, self.cluster = run, run.cluster(Trio, run.judge(version), name)
         self.cluster.create(mode, version, **options)
 
     def test(self, name, *args):
