@@ -20,17 +20,17 @@ const char *acl_operation_name(int8_t operation)
 unsigned acl_operations_of(int8_t type)
 {
 #define BIT(name) OPERATION_BIT(OPERATION_##name)
-    enum { CONFIGS = BIT(DESCRIBE_CONFIGS) | BIT(ALTER_CONFIGS) };
-    static const unsigned sets[N_RESOURCE_TYPES] = {[ACL_RESOURCE_TOPIC] = BIT(READ) | BIT(WRITE) | BIT(CREATE) |
-                                                                           BIT(DELETE) | BIT(ALTER) | BIT(DESCRIBE) |
-                                                                           CONFIGS,
-            /* Group */ BIT(READ) | BIT(DELETE) | BIT(DESCRIBE) | CONFIGS,
-            /* Cluster */ BIT(CREATE) | BIT(ALTER) | BIT(DESCRIBE) | BIT(CLUSTER_ACTION) | CONFIGS |
-                    BIT(IDEMPOTENT_WRITE),
-            /* TransactionalId */ BIT(WRITE) | BIT(DESCRIBE) | BIT(TWO_PHASE_COMMIT),
-            /* DelegationToken */ BIT(DESCRIBE),
-            /* User */ BIT(CREATE_TOKENS) | BIT(DESCRIBE_TOKENS)};
+    enum {
+        CONFIGS = BIT(DESCRIBE_CONFIGS) | BIT(ALTER_CONFIGS),
+        TOPIC = BIT(READ) | BIT(WRITE) | BIT(CREATE) | BIT(DELETE) | BIT(ALTER) | BIT(DESCRIBE) | CONFIGS,
+        GROUP = BIT(READ) | BIT(DELETE) | BIT(DESCRIBE) | CONFIGS,
+        CLUSTER = BIT(CREATE) | BIT(ALTER) | BIT(DESCRIBE) | BIT(CLUSTER_ACTION) | CONFIGS | BIT(IDEMPOTENT_WRITE),
+        TRANSACTIONAL_ID = BIT(WRITE) | BIT(DESCRIBE) | BIT(TWO_PHASE_COMMIT),
+        TOKEN = BIT(DESCRIBE),
+        USER = BIT(CREATE_TOKENS) | BIT(DESCRIBE_TOKENS),
+    };
 #undef BIT
+    static const unsigned sets[N_RESOURCE_TYPES] = {0, 0, TOPIC, GROUP, CLUSTER, TRANSACTIONAL_ID, TOKEN, USER};
     return sets[type];
 }
 

@@ -153,7 +153,9 @@ static void add_narrower_files(GPtrArray *files, GTree *tree, const struct acl_r
         if (!g_str_has_prefix(file->resource.name, prefix))
             break;
         bool is_same = file->resource.pattern == r->pattern && strcmp(file->resource.name, r->name) == 0;
-        if (!is_same && !is_wildcard(&file->resource))
+        /* No topic has a * in its name, so a file such as pay.* applies to none. */
+        bool is_impossible = r->type == ACL_RESOURCE_TOPIC && strchr(file->resource.name, '*');
+        if (!is_same && !is_impossible && !is_wildcard(&file->resource))
             g_ptr_array_add(files, file);
     }
 }

@@ -86,6 +86,7 @@ access() { cat "$H/.state/topics/$1/access"; }
         rm "$R/access/${other%%:*}"
     done
     wanted $LITERAL/pay 'Allow All * User:*'
+    wanted "$LITERAL/pay.*" 'Allow All * User:*'
     line_of "$PREFIX/pay."
     says 'loses All from any host; afterwards no entry allows anything'
 }
