@@ -121,14 +121,23 @@ static bool parse_field(const cJSON *topic, const cJSON *field, struct create_to
     return json_fail(ret_why, "%s: expected partitions, replication_factor or config", text_clip(field->string));
 }
 
-static bool parse_topic(
-        const char *text, const cJSON *doc, const cJSON *topic, struct create_topic *ret, char **ret_why)
+/* Returns whether the field is "delete", and `deletions` has taken it. */
+static bool take_deletion(const cJSON *topic, const cJSON *field, GHashTable *deletions)
+{
+    if (!deletions || strcmp(field->string, "delete") != 0)
+        return false;
+    g_hash_table_insert(deletions, g_strdup(topic->string), g_strdup(cJSON_IsString(field) ? field->valuestring : ""));
+    return true;
+}
+
+static bool parse_topic(const char *text, const cJSON *doc, const cJSON *topic, GHashTable *deletions,
+        struct create_topic *ret, char **ret_why)
 {
     g_autofree char *why = g_strdup(topic_name_why_bad(topic->string));
     if (!why && !cJSON_IsObject(topic))
         why = g_strdup("expected an object, such as {\"partitions\":3}");
     const cJSON *field = why ? NULL : topic->child;
-    while (field && parse_field(topic, field, ret, &why))
+    while (field && (take_deletion(topic, field, deletions) || parse_field(topic, field, ret, &why)))
         field = field->next;
     if (!why)
         return true;
@@ -169,7 +178,7 @@ static void clear_topic(void *item)
     g_array_unref((GArray *)topic->config);
 }
 
-GArray *topics_parse(const char *text, char **ret_why)
+GArray *topics_parse(const char *text, GHashTable *deletions, char **ret_why)
 {
     g_autofree char *why = NULL;
     g_autoptr(cJSON) doc = parse_json(text, NULL);
@@ -186,7 +195,7 @@ GArray *topics_parse(const char *text, char **ret_why)
     g_array_set_clear_func(topics, clear_topic);
     for (const cJSON *item = cJSON_GetObjectItemCaseSensitive(doc, "topics")->child; item; item = item->next) {
         struct create_topic topic = {.scope = SCOPE_KEYS};
-        if (!parse_topic(text, doc, item, &topic, ret_why))
+        if (!parse_topic(text, doc, item, deletions, &topic, ret_why))
             return NULL;
         GArray *config = config_edits_new();
         config_text_object(item, config);
@@ -200,7 +209,7 @@ GArray *topics_parse(const char *text, char **ret_why)
 static void plan_document(const struct admin *a, const char *text, struct plan *ret)
 {
     char *why = NULL;
-    g_autoptr(GArray) wanted = topics_parse(text, &why);
+    g_autoptr(GArray) wanted = topics_parse(text, NULL, &why);
     if (!wanted) {
         plan_refuse_with(ret, EINVAL, why);
         return;

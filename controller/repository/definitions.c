@@ -15,6 +15,7 @@ static void definition_free(void *item)
     g_free(d->path);
     g_free(d->label);
     g_free(d->origin);
+    g_free(d->topic_id);
     g_free(d);
 }
 

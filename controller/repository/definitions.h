@@ -20,6 +20,8 @@ struct definition {
     char *origin;               /* The definition's file, as errors name it. NULL for the cluster's definitions. */
     struct topic_counts counts; /* A count that the file leaves out is 0. */
     GHashTable *config;         /* char* -> char*; NULL if a topic's config is left out or was not needed */
+    char *topic_id;             /* The id of a cluster's topic, or the value of "delete". It can be empty or NULL. */
+    bool deletes;               /* The topic's entry has "delete", so its counts are 0 and its config is NULL. */
     GArray *acls;               /* struct acl, sorted and without repetitions */
 };
 

@@ -3,6 +3,7 @@
 #include <string.h>
 #include "controller/config/saved_secret.h"
 #include "controller/kafka/json.h"
+#include "controller/kafka/lookup.h"
 #include "controller/namespace/acl_text.h"
 #include "controller/namespace/config_forms.h"
 #include "controller/namespace/config_text.h"
@@ -45,11 +46,16 @@ static GHashTable *pairs_of(const GArray *edits)
     return pairs;
 }
 
-static void add_topic(GHashTable *definitions, const struct create_topic *topic, char *origin, struct complaints *c)
+static void add_topic(GHashTable *definitions, const struct create_topic *topic, GHashTable *deletions, char *origin,
+        struct complaints *c)
 {
     g_autofree char *path = path_join("/brokers/topics", topic->name);
     struct definition *d = definitions_add(definitions, path);
     d->origin = origin;
+    d->topic_id = g_strdup(g_hash_table_lookup(deletions, topic->name));
+    d->deletes = d->topic_id != NULL;
+    if (d->deletes)
+        return;
     d->counts = (struct topic_counts){.partitions = topic->partitions, .replication_factor = topic->replication_factor};
     if (topic->scope != SCOPE_DOCUMENT)
         return;
@@ -63,7 +69,8 @@ GHashTable *repository_parse_topics(const struct repository *r, struct complaint
     GHashTable *definitions = definitions_new();
     g_autofree char *name = repository_name(r, TOPICS_FILE), *why = NULL;
     g_autoptr(Bytes) text = r->has_topics ? read_text(r, TOPICS_FILE, c) : NULL;
-    g_autoptr(GArray) topics = text ? topics_parse(text->data, &why) : NULL;
+    g_autoptr(GHashTable) deletions = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    g_autoptr(GArray) topics = text ? topics_parse(text->data, deletions, &why) : NULL;
     if (why)
         complain(c, name, "%s", why);
     if (!topics)
@@ -75,7 +82,7 @@ GHashTable *repository_parse_topics(const struct repository *r, struct complaint
         for (; offset < key->offset; offset++)
             line += text->data[offset] == '\n';
         if (key->depth == TOPIC_DEPTH)
-            add_topic(definitions, &g_array_index(topics, struct create_topic, next++),
+            add_topic(definitions, &g_array_index(topics, struct create_topic, next++), deletions,
                     g_strdup_printf("topic %s (%s: line %zu)", key->name, name, line), c);
     }
     return definitions;
@@ -202,6 +209,22 @@ static void parse_quota(const struct parsing *p, struct mirror *tree)
     definition_set_config(p->definition, pairs_of(edits));
 }
 
+/* Complains unless the entry has the id of a topic that is not internal. The error gives the field to write. */
+static void check_deletion(const struct definition *d, struct mirror *tree, struct complaints *c)
+{
+    char id[23];
+    g_autoptr(TopicAssignment) t = topic_assignment_read(tree, path_name(d->path), NULL);
+    bool is_id = uuid_canonical(d->topic_id, id) && strcmp(id, d->topic_id) == 0;
+    if (lookup_is_internal(path_name(d->path)))
+        complain(c, d->origin, "this is an internal topic of Kafka, which --apply does not delete");
+    else if (t && !t->topic_id[0])
+        complain(c, d->origin, "the cluster has no topic ids, which \"delete\" needs. Delete the topic in a mount");
+    else if (t && !is_id)
+        complain(c, d->origin, "to delete this topic, write its id: \"delete\":\"%s\"", t->topic_id);
+    else if (!is_id)
+        complain(c, d->origin, "\"delete\" needs the topic's id, but the cluster shows no such topic");
+}
+
 GHashTable *repository_parse(const struct repository *r, struct mirror *tree, struct complaints *c)
 {
     const struct dialect dialect = dialect_of(tree);
@@ -226,6 +249,8 @@ GHashTable *repository_parse(const struct repository *r, struct mirror *tree, st
         const struct definition *d = g_hash_table_lookup(definitions, paths->pdata[i]);
         if (ignored_paths_match(r->ignored, d->label))
             complain(c, d->origin, IGNORE_FILE " ignores this path: remove it, or take it back with a line !PATH");
+        else if (d->deletes)
+            check_deletion(d, tree, c);
     }
     return definitions;
 }

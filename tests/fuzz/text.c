@@ -73,7 +73,7 @@ static void repository_files(const char *text)
 {
     __attribute__((cleanup(complaints_clear))) struct complaints c = {0};
     g_autofree char *why = NULL;
-    g_autoptr(GArray) topics = topics_parse(text, &why);
+    g_autoptr(GArray) topics = topics_parse(text, NULL, &why);
     g_autoptr(GPtrArray) patterns = ignored_paths_parse("file", text, &c);
     FUZZ_CHECK(topics || why);
     FUZZ_CHECK(!ignored_paths_have_all(patterns, "config/ips") || ignored_paths_match(patterns, "config/ips/a"));
