@@ -118,6 +118,7 @@ struct delete_topics {
     const char *const *names;
     size_t n;
     struct bytes *marker; /* the data of each znode that is created in /admin/delete_topics; may be NULL */
+    const char *topic_id; /* on kafka://, a topic with another id is not deleted; may be NULL */
 };
 void admin_delete_topics(const struct admin *a, const struct delete_topics *op, struct plan *ret);
 

@@ -80,7 +80,8 @@ bool plan_mark(const struct actions *a, const struct request *r, struct plan *re
 void plan_new_mark(const struct actions *a, const struct request *r, struct plan *ret)
 {
     const char *topic = marked_topic(r->path);
-    admin_delete_topics(&a->admin, &(struct delete_topics){&topic, 1, (struct bytes *)r->value}, ret);
+    admin_delete_topics(
+            &a->admin, &(struct delete_topics){.names = &topic, .n = 1, .marker = (struct bytes *)r->value}, ret);
 }
 
 /* Marks the topics of the list. Topics that are marked already stay marked, in the list or not. */
@@ -97,7 +98,7 @@ bool plan_marks(const struct actions *a, const struct request *r, cJSON *doc, st
         ret->type = PLAN_NOTHING;
     else
         admin_delete_topics(
-                &a->admin, &(struct delete_topics){(const char *const *)names->pdata, names->len, NULL}, ret);
+                &a->admin, &(struct delete_topics){.names = (const char *const *)names->pdata, .n = names->len}, ret);
     ret->plan_again = true;
     ret->result_op = SIZE_MAX;
     return true;

@@ -27,6 +27,7 @@ enum {
     OPT_DIFF,
     OPT_APPLY,
     OPT_EXPECT,
+    OPT_BASE,
     OPT_FAIL_ON,
     OPT_IGNORE,
     OPT_JSON,
@@ -67,6 +68,7 @@ static const struct option long_options[] = {
         {.name = "d", .val = OPT_DUMP}, /* the released abbreviation */
         {"apply", no_argument, NULL, OPT_APPLY},
         {"expect", required_argument, NULL, OPT_EXPECT},
+        {"base", required_argument, NULL, OPT_BASE},
         {"fail-on", required_argument, NULL, OPT_FAIL_ON},
         {"interactive", no_argument, NULL, 'i'},
         {.name = "i", .has_arg = required_argument, .val = OPT_IGNORE}, /* the released abbreviation */
@@ -176,6 +178,9 @@ static int parse_option(struct options *o, int c, const char *argument, const ch
     case OPT_EXPECT:
         o->expect = argument;
         return *argument ? 0 : explain(-EINVAL, ret_why, "--expect is empty");
+    case OPT_BASE:
+        o->base = argument;
+        return *argument ? 0 : explain(-EINVAL, ret_why, "--base is empty");
     case OPT_FAIL_ON:
         return parse_levels(o, argument, ret_why);
     case OPT_IGNORE:
@@ -282,8 +287,8 @@ static void only_read(struct options *o)
 static int complete_repository(struct options *o, int n, char **arguments, char **ret_why)
 {
     if (n != 2 || !g_str_has_prefix(arguments[0], "kafka://") || !*arguments[1])
-        return explain(
-                -EINVAL, ret_why, "usage: kafkafs --save | --diff | --apply [--expect=FILE] kafka://HOST[:PORT] DIR");
+        return explain(-EINVAL, ret_why,
+                "usage: kafkafs --save | --diff [--base=OLD] | --apply [--expect=FILE] kafka://HOST[:PORT] DIR");
     if (o->ignore)
         return explain(-EINVAL, ret_why, "--ignore lists problems; the paths to leave alone go in DIR/.kafkafsignore");
     if (o->json)
@@ -353,6 +358,8 @@ int options_parse(int argc, char **argv, struct options *ret, char **ret_why)
         return explain(-EINVAL, ret_why, "--with-offsets applies only to --clone");
     if (rc == 0 && ret->expect && ret->command != COMMAND_APPLY && !only_prints)
         return explain(-EINVAL, ret_why, "--expect applies only to --apply");
+    if (rc == 0 && ret->base && ret->command != COMMAND_DIFF && !only_prints)
+        return explain(-EINVAL, ret_why, "--base applies only to --diff");
     if (rc == 0 && command_uses_repository(ret->command))
         return complete_repository(ret, argc - optind, argv + optind, ret_why);
     ret->write |= ret->confirm != CONFIRM_NONE;

@@ -43,6 +43,7 @@ struct options {
     const char *clone;      /* of argv: the new directory */
     const char *directory;  /* of argv: that of --save, --diff and --apply */
     const char *expect;     /* of argv, or NULL */
+    const char *base;       /* of argv, or NULL */
     char **operands;        /* of argv, up to its NULL: the paths of --cat, or the command of --run */
     const char *name;       /* of argv: what people call the cluster; NULL: not given */
     bool foreground, read_only, raw, adopt, norepair, autocreate, notify, quiet, wait, strict;

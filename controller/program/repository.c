@@ -12,6 +12,7 @@
 #include "controller/program/run_report.h"
 #include "controller/program/run_undo.h"
 #include "controller/repository/apply.h"
+#include "controller/repository/base.h"
 #include "controller/repository/expected.h"
 #include "controller/repository/parse.h"
 #include "controller/repository/save.h"
@@ -25,6 +26,7 @@
 struct command_state {
     struct app app;
     struct repository repository;
+    struct base base;
     struct complaints complaints;
     GPtrArray *expected;       /* the changes listed by --expect or approved at the terminal, or NULL */
     struct terminal *terminal; /* NULL unless --apply needs approval, and has a terminal to ask at */
@@ -163,8 +165,8 @@ static int apply(struct command_state *s, struct changes *changes, GHashTable *c
     }
     if (manual > 0)
         run_say("manual differences, which --diff lists and --apply leaves: %u", manual);
-    if (g_hash_table_size(by_id) == 0 &&
-            (!s->expected || expected_are_applied(s->expected, &s->repository, &changes->cluster, current)))
+    if (g_hash_table_size(by_id) == 0 && (!s->expected || expected_are_applied(s->expected, &s->repository,
+                                                                  &changes->cluster, current, changes->scope.wanted)))
         return REPOSITORY_EQUAL;
     if (!are_expected(s, changes->differences))
         return REPOSITORY_DIFFERS;
@@ -196,14 +198,17 @@ static int compare(struct command_state *s, const struct comparison_scope *scope
     __attribute__((cleanup(changes_clear))) struct changes changes = {.scope = *scope,
             .cluster = {cluster_id_decode(node, &id, NULL) ? id : s->app.source.name, a->dialect},
             .will_be_applied = s->app.options->command == COMMAND_APPLY};
-    if (!is_second)
+    if (!is_second) {
         current_warn_of_hidden(scope, c);
+        base_check_configs(&s->base, scope->wanted, current, c);
+    }
     changes.differences = differences_find(&changes.cluster, current, scope->wanted);
     changes_preview(&changes, c);
     if (!report_complaints(s))
         return REPOSITORY_FAILED;
     if (changes.will_be_applied)
         return apply(s, &changes, current, read_ms);
+    base_mark_drift(&s->base, &a->dialect, changes.differences);
     print_differences(s, changes.differences);
     return changes.differences->len > 0 ? REPOSITORY_DIFFERS : REPOSITORY_EQUAL;
 }
@@ -212,6 +217,8 @@ static int diff_or_apply(struct command_state *s, const struct admin *a)
 {
     g_autoptr(GHashTable) wanted = repository_parse(&s->repository, a->mirror, &s->complaints);
     const struct comparison_scope scope = {.admin = a, .repository = &s->repository, .wanted = wanted};
+    if (s->app.options->base)
+        base_read(&s->base, s->app.options->base, &scope, &s->complaints);
     int status = report_complaints(s) ? compare(s, &scope, /* is_second= */ false) : REPOSITORY_FAILED;
     bool has_said_yes = s->expected && !s->app.options->expect;
     return has_said_yes ? compare(s, &scope, /* is_second= */ true) : status;
@@ -243,6 +250,8 @@ static void prepare(struct command_state *s, const struct options *o)
     repository_open(&s->repository, o->directory, c);
     if (o->command != COMMAND_SAVE)
         say_what_is_compared(&s->repository, c);
+    if (o->base && !g_file_test(o->base, G_FILE_TEST_IS_DIR))
+        complain(c, NULL, "--base=%s: there is no such directory", o->base);
     if (expected) {
         s->expected = expected_parse(o->expect, expected, c);
     } else if (o->command == COMMAND_APPLY) {
@@ -293,6 +302,7 @@ int repository_command(const struct options *o)
     log_end();
     terminal_close(s.terminal);
     repository_clear(&s.repository);
+    base_clear(&s.base);
     g_clear_pointer(&s.expected, g_ptr_array_unref);
     return status;
 }

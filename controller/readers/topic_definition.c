@@ -23,6 +23,11 @@ static int32_t final_factor(const char *topic, const struct partition_assignment
     return (int32_t)(planned ? planned->n : staying->n);
 }
 
+bool topic_counts_have_factor(const struct topic_counts *counts, int32_t factor)
+{
+    return factor == counts->replication_factor || (factor != 0 && factor == counts->moving_factor);
+}
+
 int topic_definition_counts(
         struct mirror *m, const char *topic, GHashTable *targets, struct topic_counts *ret, char **ret_why)
 {
@@ -37,9 +42,19 @@ int topic_definition_counts(
     const struct partition_assignment *zero = topic_assignment_find(t, 0);
     *ret = (struct topic_counts){.partitions = (int32_t)t->partitions->len,
             .replication_factor = zero ? final_factor(topic, zero, targets) : 0};
+    for (guint i = 0; i < t->partitions->len && ret->moving_factor == 0; i++) {
+        const struct partition_assignment *p = &g_array_index(t->partitions, struct partition_assignment, i);
+        int32_t before = (int32_t)p->replicas->n - (int32_t)p->adding->n, after = final_factor(topic, p, targets);
+        if (!partition_is_moving(p) || before == after)
+            continue;
+        if (after == ret->replication_factor)
+            ret->moving_factor = before;
+        else if (before == ret->replication_factor)
+            ret->moving_factor = after;
+    }
     for (guint i = 0; i < t->partitions->len && ret->other_factor == 0; i++) {
         int32_t factor = final_factor(topic, &g_array_index(t->partitions, struct partition_assignment, i), targets);
-        if (factor != ret->replication_factor)
+        if (!topic_counts_have_factor(ret, factor))
             ret->other_factor = factor;
     }
     return 0;

@@ -7,8 +7,12 @@
 struct topic_counts {
     int32_t partitions;
     int32_t replication_factor; /* that of partition 0, after its move; 0 if the cluster does not tell */
-    int32_t other_factor;       /* that of the first partition which has another one; 0 if there is none */
+    int32_t moving_factor;      /* the factor that a running move changes from or to the one above; 0 if none does */
+    int32_t other_factor;       /* that of the first partition which has neither; 0 if there is none */
 };
+
+/* Returns whether the topic has this replication factor. While a move changes it, it has the old and the new one. */
+bool topic_counts_have_factor(const struct topic_counts *counts, int32_t factor);
 
 /* Fails if the tree does not show which topics exist, or which are being deleted. */
 int topic_definition_check_list(struct mirror *m, char **ret_why);

@@ -2,8 +2,10 @@
 
 #include "controller/admin/record.h"
 #include "controller/admin/topics/topic_parts.h"
+#include "controller/repository/deletions.h"
 #include "fs/base/clock.h"
 #include "fs/base/text.h"
+#include "fs/tree/path.h"
 
 enum {
     /* KRaft's controller compares each entry to be removed with all ACLs, and answers no heartbeat meanwhile. So the
@@ -115,7 +117,7 @@ static void check_preview_is_current(struct run *r)
         if (d->kind == KIND_MANUAL)
             continue;
         g_hash_table_add(planned, d->subject->path);
-        if (!d->is_begun && !g_hash_table_contains(now.by_id, d->id))
+        if (!d->is_begun && !g_hash_table_contains(now.by_id, d->id_of_values))
             g_ptr_array_add(changed, d->subject->label);
     }
     for (guint i = 0; i < now.differences->len; i++) {
@@ -155,6 +157,12 @@ static void check_result(struct run *r)
         if (d->kind != KIND_MANUAL)
             complain(r->complaints, d->subject->label,
                     "this still differs: another client has changed it, or the cluster ignores or hides the value");
+    }
+    for (guint i = 0; !failure && i < r->changes->deletions->len; i++) {
+        const struct definition *deleted = ((struct topic_deletion *)r->changes->deletions->pdata[i])->difference->old;
+        const struct definition *topic = g_hash_table_lookup(now.current, deleted->path);
+        if (topic && strcmp(topic->topic_id, deleted->topic_id) != 0)
+            complaints_warn(r->complaints, deleted->label, "the topic was deleted, but a client has created it again");
     }
 }
 
@@ -250,6 +258,40 @@ static void send_quota(struct run *r, struct difference *d)
     end_request(r);
 }
 
+/* Returns false if the deletion has to be sent again, as after a mutation quota error. */
+static bool send_deletion(struct run *r, const struct topic_deletion *deletion)
+{
+    __attribute__((cleanup(write_end))) struct write_context write;
+    const struct admin a = write_begin_step(r->changes->scope.admin, &write);
+    __attribute__((cleanup(plan_clear))) struct plan plan = {0};
+    struct difference *d = deletion->difference;
+    deletion_send(&a, deletion, &plan);
+    note_step(r, d, plan.type != PLAN_REFUSE, plan.record && plan.record->in_doubt);
+    r->changes->throttled_ms = write.throttled_ms;
+    bool is_delayed = plan.type == PLAN_REFUSE && plan.err == EAGAIN && write.throttled_ms != 0;
+    if (plan.type == PLAN_REFUSE && !is_delayed)
+        complain(r->complaints, d->subject->label, "%s", plan.reason);
+    g_autofree char *marker = path_join("/admin/delete_topics", path_name(d->subject->path));
+    record_close(&(struct request){.type = REQ_MKDIR, .path = marker, .user = r->hooks->user}, &plan);
+    end_request(r);
+    return !is_delayed;
+}
+
+static void apply_deletions(struct run *r)
+{
+    const GPtrArray *deletions = r->changes->deletions;
+    for (guint i = 0; i < deletions->len && wait_until_ready(r, i == 0 && r->has_sent);)
+        if (send_deletion(r, deletions->pdata[i]))
+            i++;
+    if (r->steps_left == 0 || !may_continue(r))
+        return;
+    __attribute__((cleanup(write_end))) struct write_context write;
+    const struct admin a = write_begin_step(r->changes->scope.admin, &write);
+    g_autofree char *failure = deletions_await(&a, deletions);
+    if (failure)
+        complain(r->complaints, NULL, "%s", failure);
+}
+
 static void report_unapplied(const struct run *r)
 {
     guint made = 0, all = 0;
@@ -280,10 +322,10 @@ enum apply_result changes_apply(
             count_step(&r, ((struct ordered_step *)changes->acls.phases[phase]->pdata[i])->difference);
     for (guint i = 0; i < changes->differences->len; i++) {
         struct difference *d = changes->differences->pdata[i];
-        if (d->subject->type == DEFINES_QUOTA) {
+        if (d->subject->type == DEFINES_QUOTA || difference_deletes(d))
             count_step(&r, d);
+        if (d->subject->type == DEFINES_QUOTA)
             g_ptr_array_add(quotas, d);
-        }
     }
 
     if (!wait_until_ready(&r, has_waited)) {
@@ -297,6 +339,7 @@ enum apply_result changes_apply(
         send_parts(&r, &topics.waiting);
     for (guint i = 0; i < quotas->len && wait_until_ready(&r, i == 0 && r.has_sent); i++)
         send_quota(&r, quotas->pdata[i]);
+    apply_deletions(&r);
     apply_acls(&r, REMOVE_ALLOW);
     apply_acls(&r, REMOVE_DENY);
     if (c->errors == 0)

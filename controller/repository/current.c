@@ -87,24 +87,37 @@ static void check_omissions(const struct comparison_scope *s, struct complaints 
         complain_if_needed(s, omissions->pdata[i], c);
 }
 
+/* Returns the directory's definition, or NULL. --save drops the entries that delete a topic, so it does not see them.
+ */
+static const struct definition *find_wanted(const struct comparison_scope *s, const char *path)
+{
+    const struct definition *d = g_hash_table_lookup(s->wanted, path);
+    return d && d->deletes && s->saves ? NULL : d;
+}
+
 static void add_topic(
         const struct comparison_scope *s, const char *name, GHashTable *targets, GHashTable *all, struct complaints *c)
 {
     struct mirror *tree = s->admin->mirror;
     g_autofree char *path = path_join(PART_TOPICS, name), *why = NULL;
-    bool is_named = g_hash_table_contains(s->wanted, path);
+    bool is_named = find_wanted(s, path) != NULL;
     if (is_ignored(s, path) || (lookup_is_internal(name) && !is_named))
         return;
     struct definition *d = definitions_add(all, path);
     GHashTable *config = NULL;
     int err = topic_definition_counts(tree, name, targets, &d->counts, &why);
-    if (err == 0 && (is_named || s->saves))
+    g_autoptr(TopicAssignment) assignment = topic_assignment_read(tree, name, NULL);
+    d->topic_id = g_strdup(assignment ? assignment->topic_id : "");
+    bool is_needed = is_named || s->saves;
+    if (err == 0 && is_needed)
         err = topic_definition_config(tree, name, &config, &why);
+    else if (err == 0) /* Only --expect compares the overrides of other topics, if they can be read. */
+        topic_definition_config(tree, name, &config, NULL);
     if (err != 0)
         complain(c, d->label, "%s%s", why ? why : g_strerror(err), err == EACCES ? advice_for_topic(s, err) : "");
     if (config)
         definition_set_config(d, config);
-    if (config && topic_definition_is_doubtful(tree, name, &d->counts))
+    if (config && is_needed && topic_definition_is_doubtful(tree, name, &d->counts))
         complaints_warn(c, d->label, "the moves are unknown, so the replication factor may count old and new replicas");
 }
 
@@ -194,8 +207,9 @@ static void check_wanted(const struct comparison_scope *s, GHashTable *all, stru
     g_autoptr(GHashTable) missing = g_hash_table_new(g_str_hash, g_str_equal);
     g_autoptr(GPtrArray) paths = text_sorted_keys(s->wanted);
     for (guint i = 0; i < paths->len; i++) {
-        const struct definition *d = g_hash_table_lookup(s->wanted, paths->pdata[i]);
-        const struct definition *old = g_hash_table_lookup(all, d->path);
+        const struct definition *d = find_wanted(s, paths->pdata[i]), *old = g_hash_table_lookup(all, paths->pdata[i]);
+        if (!d)
+            continue;
         if (d->type == DEFINES_ACLS)
             check_acl_file(s->admin, d, old, c);
         else if (d->type == DEFINES_TOPIC && !old && !is_ignored(s, d->path))

@@ -32,6 +32,8 @@ static GHashTable *canonical_config(const struct dialect *dialect, const struct 
  * factor, because during a move the factor depends on what the user may see. */
 static char *canonical_text(const struct dialect *dialect, const struct definition *d)
 {
+    if (d && d->deletes)
+        return g_strconcat("deleted ", d->topic_id, NULL);
     GString *text = g_string_new(NULL);
     g_autoptr(GHashTable) config = canonical_config(dialect, d);
     g_autoptr(GPtrArray) keys = text_sorted_keys(config);
@@ -68,11 +70,48 @@ static char *digest(const struct cluster_identity *cluster, const char *label, c
     return g_compute_checksum_for_string(G_CHECKSUM_SHA256, text, -1);
 }
 
+/* Writes the ID of a change. `before` and `after` are canonical texts, and `factor` is from new_factor(). */
+static void compute_id(const struct cluster_identity *cluster, const struct definition *subject, const char *before,
+        const char *after, int32_t factor, char ret[ID_DIGITS + 1])
+{
+    g_autofree char *both = g_strdup_printf("%s\n%s\n%s\n%d", subject->path, before, after, factor);
+    g_autofree char *of_both = digest(cluster, subject->label, both), *result = digest(cluster, subject->label, after);
+    g_snprintf(ret, ID_DIGITS + 1, "%.*s%.*s", ID_DIGITS - RESULT_DIGITS, of_both, RESULT_DIGITS, result);
+}
+
+/* Returns whether the ID is that of creating the topic with a replication factor that it does not have. The last digits
+ * of an ID leave the factor out, so this tries the factors that occur in practice. */
+static bool creates_with_other_factor(
+        const struct cluster_identity *cluster, const char *id, const struct definition *topic, const char *value)
+{
+    enum { MAX_FACTOR = 32 };
+    for (int32_t factor = 1; factor <= MAX_FACTOR; factor++) {
+        char other[ID_DIGITS + 1];
+        compute_id(cluster, topic, "", value, factor, other);
+        if (strcmp(id, other) == 0)
+            return !topic_counts_have_factor(&topic->counts, factor);
+    }
+    return false;
+}
+
 bool difference_leads_to(
         const struct cluster_identity *cluster, const char *id, const char *label, const struct definition *current)
 {
     g_autofree char *value = canonical_text(&cluster->dialect, current), *result = digest(cluster, label, value);
-    return strlen(id) == ID_DIGITS && strncmp(id + ID_DIGITS - RESULT_DIGITS, result, RESULT_DIGITS) == 0;
+    if (strlen(id) != ID_DIGITS || strncmp(id + ID_DIGITS - RESULT_DIGITS, result, RESULT_DIGITS) != 0)
+        return false;
+    return !current || current->type != DEFINES_TOPIC || !creates_with_other_factor(cluster, id, current, value);
+}
+
+bool difference_deletes(const struct difference *d)
+{
+    return d->wanted && d->wanted->deletes;
+}
+
+void difference_note_empty_topic(struct difference *d)
+{
+    g_autofree char *other = g_compute_checksum_for_string(G_CHECKSUM_SHA256, d->id_of_values, -1);
+    memcpy(d->id, other, ID_DIGITS - RESULT_DIGITS);
 }
 
 GArray *difference_quota_edits(const struct dialect *dialect, const struct difference *d)
@@ -99,33 +138,56 @@ static void add_manual(GPtrArray *all, const struct definition *old, char *effec
 static int32_t new_factor(const struct definition *old, const struct definition *wanted)
 {
     int32_t factor = wanted ? wanted->counts.replication_factor : 0;
-    return old && (factor == old->counts.replication_factor || old->counts.other_factor != 0) ? 0 : factor;
+    if (old && (topic_counts_have_factor(&old->counts, factor) || old->counts.other_factor != 0))
+        return 0;
+    return factor;
+}
+
+bool definitions_differ(
+        const struct dialect *dialect, const struct definition *current, const struct definition *wanted)
+{
+    g_autofree char *before = canonical_text(dialect, current), *after = canonical_text_after(dialect, current, wanted);
+    return strcmp(before, after) != 0 || new_factor(current, wanted) != 0;
+}
+
+static char *advise_on_stray_topic(const struct definition *topic)
+{
+    GString *text = g_string_new("only the cluster has this topic. Add its line, ignore it, or delete it ");
+    const char *name = path_name(topic->path);
+    if (topic->topic_id && topic->topic_id[0])
+        g_string_append_printf(text, "with the entry \"%s\":{\"delete\":\"%s\"} or ", name, topic->topic_id);
+    g_string_append_printf(text, "in a mount with `mkdir admin/delete_topics/%s`", name);
+    return g_string_free(text, FALSE);
 }
 
 static void add_differences(const struct cluster_identity *cluster, struct difference d, GPtrArray *all)
 {
     const char *name = path_name(d.subject->path);
     if (!d.wanted && d.subject->type == DEFINES_TOPIC) {
-        add_manual(all, d.old,
-                g_strdup_printf("only the cluster has this topic. Add its line, ignore it, or delete it in a mount "
-                                "with `mkdir admin/delete_topics/%s`",
-                        name));
+        add_manual(all, d.old, advise_on_stray_topic(d.old));
         return;
     }
-    if (d.old && d.old->counts.other_factor != 0)
+    bool deletes = difference_deletes(&d);
+    if (deletes && !d.old)
+        return;
+    if (deletes && g_strcmp0(d.old->topic_id, d.wanted->topic_id) != 0) {
+        add_manual(all, d.old,
+                g_strdup_printf("this is not the topic that \"delete\" names, but a later one or another cluster's. To "
+                                "keep it, replace its entry. To delete it too, write \"delete\":\"%s\"",
+                        d.old->topic_id));
+        return;
+    }
+    if (!deletes && d.old && d.old->counts.other_factor != 0)
         add_manual(all, d.old,
                 g_strdup_printf("its partitions have the replication factors %d and %d. To give them all N, run `cp "
                                 ".state/plans/replicas/%s/N admin/reassign_partitions` in a mount",
                         d.old->counts.replication_factor, d.old->counts.other_factor, name));
+    if (!definitions_differ(&cluster->dialect, d.old, d.wanted))
+        return;
     g_autofree char *before = canonical_text(&cluster->dialect, d.old),
                     *after = canonical_text_after(&cluster->dialect, d.old, d.wanted);
-    int32_t factor = new_factor(d.old, d.wanted);
-    if (strcmp(before, after) == 0 && factor == 0)
-        return;
-    g_autofree char *both = g_strdup_printf("%s\n%s\n%s\n%d", d.subject->path, before, after, factor);
-    g_autofree char *of_both = digest(cluster, d.subject->label, both),
-                    *result = digest(cluster, d.subject->label, after);
-    g_snprintf(d.id, sizeof d.id, "%.*s%.*s", ID_DIGITS - RESULT_DIGITS, of_both, RESULT_DIGITS, result);
+    compute_id(cluster, d.subject, before, after, new_factor(d.old, d.wanted), d.id);
+    memcpy(d.id_of_values, d.id, sizeof d.id);
     d.kind = d.subject->type == DEFINES_ACLS ? KIND_RISKY : KIND_CHANGE;
     g_ptr_array_add(all, g_memdup2(&d, sizeof d));
 }

@@ -12,6 +12,8 @@ enum { ID_DIGITS = 16 };
 struct difference {
     enum difference_kind kind;
     char id[ID_DIGITS + 1];
+    /* This is the ID as the two definitions give it. The preview changes only `id`, and only for some deletions. */
+    char id_of_values[ID_DIGITS + 1];
     const struct definition *old, *wanted; /* The cluster's and the directory's. One of them may be NULL. */
     const struct definition *subject;      /* This is `wanted`, or else `old`. */
     char *effect;                          /* The line's description. For a change, it is NULL until the preview. */
@@ -35,6 +37,13 @@ GHashTable *differences_by_id(const GPtrArray *differences);
 char *difference_line(const struct difference *d);
 /* Returns the edits (struct config_edit) of only those keys of a quota that differ. */
 GArray *difference_quota_edits(const struct dialect *dialect, const struct difference *d);
-/* Returns whether the change with this ID and label leads to `current`, which is NULL if the cluster lacks it. */
+bool difference_deletes(const struct difference *d);
+/* Gives a deletion the ID that it has while its topic is known to have no messages. */
+void difference_note_empty_topic(struct difference *d);
+/* Returns whether `current` lacks anything that `wanted` sets. Either is NULL if it does not exist. */
+bool definitions_differ(
+        const struct dialect *dialect, const struct definition *current, const struct definition *wanted);
+/* Returns whether the change with this ID and label leads to `current`, which is NULL if the cluster lacks it. For a
+ * topic that has been deleted, pass its entry with "delete". */
 bool difference_leads_to(
         const struct cluster_identity *cluster, const char *id, const char *label, const struct definition *current);

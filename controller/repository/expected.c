@@ -49,16 +49,23 @@ GPtrArray *expected_mismatches(const GPtrArray *expected, const GPtrArray *diffe
 }
 
 bool expected_are_applied(const GPtrArray *expected, const struct repository *r, const struct cluster_identity *cluster,
-        GHashTable *current)
+        GHashTable *current, GHashTable *wanted)
 {
     g_autoptr(GHashTable) by_label = g_hash_table_new(g_str_hash, g_str_equal);
     g_autoptr(GList) all = g_hash_table_get_values(current);
     for (const GList *l = all; l; l = l->next)
         g_hash_table_insert(by_label, ((struct definition *)l->data)->label, l->data);
+    /* The topics that the directory deletes are gone, or there would be a change left. */
+    g_autoptr(GList) entries = g_hash_table_get_values(wanted);
+    for (const GList *l = entries; l; l = l->next)
+        if (((struct definition *)l->data)->deletes)
+            g_hash_table_insert(by_label, ((struct definition *)l->data)->label, l->data);
     for (guint i = 0; i < expected->len; i++) {
         char **fields = expected->pdata[i];
         const struct definition *d = g_hash_table_lookup(by_label, fields[LABEL]);
-        bool is_known = d || (r->has_access && !ignored_paths_match(r->ignored, fields[LABEL]));
+        bool is_known = r->has_access && !ignored_paths_match(r->ignored, fields[LABEL]);
+        if (d)
+            is_known = d->type != DEFINES_TOPIC || d->config || d->deletes;
         if (!is_known || !difference_leads_to(cluster, fields[ID], fields[LABEL], d))
             return false;
     }

@@ -7,6 +7,7 @@
 GPtrArray *expected_parse(const char *file, const char *text, struct complaints *c);
 /* Returns a line (char *) for each change that is in only one of the two lists, or that has become risky. */
 GPtrArray *expected_mismatches(const GPtrArray *expected, const GPtrArray *differences);
-/* Returns whether `current` has the result of each expected change, as when a pipeline is repeated. */
+/* Returns whether `current` has the result of each expected change, as when a pipeline is repeated. A path that was not
+ * read has no result. No change may be left between `current` and `wanted`. */
 bool expected_are_applied(const GPtrArray *expected, const struct repository *r, const struct cluster_identity *cluster,
-        GHashTable *current);
+        GHashTable *current, GHashTable *wanted);

@@ -8,7 +8,8 @@
 #include "controller/admin/acls/acl_batch.h"
 #include "controller/repository/differences.h"
 
-/* --apply runs the phases in this order. It changes topics and quotas between the additions and the removals. */
+/* --apply runs the phases in this order. Between the additions and the removals, it changes topics and quotas,
+ * and deletes topics. */
 enum acl_phase {
     ADD_DENY,
     /* If the resource Cluster has no entries yet, one request adds all of them, because a single entry can lock out

@@ -4,6 +4,8 @@
 #include "controller/admin/acls/acl_states.h"
 #include "controller/admin/topics/topic_parts.h"
 #include "controller/config/node_name.h"
+#include "controller/repository/deletions.h"
+#include "controller/repository/permissions.h"
 #include "fs/base/clock.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
@@ -51,6 +53,16 @@ static void report_refusal(const struct preview *p, const struct difference *d, 
         complain(p->complaints, subject, "%s", why ? why : g_strerror(err));
 }
 
+/* Returns whether the edit gives a <default> entity a new or lower quota. */
+static bool tightens_default(const struct difference *d, const struct config_edit *edit)
+{
+    g_auto(GStrv) names = g_strsplit(d->subject->path, "/", -1);
+    if (edit->op != CONFIG_SET || !g_strv_contains((const char *const *)names, ENTITY_DEFAULT))
+        return false;
+    const char *old = d->old ? g_hash_table_lookup(d->old->config, edit->key) : NULL;
+    return !old || g_ascii_strtod(edit->value, NULL) < g_ascii_strtod(old, NULL);
+}
+
 static void preview_quota(const struct admin *a, const struct difference *d, struct plan *plan)
 {
     g_autoptr(GArray) edits = difference_quota_edits(&a->dialect, d);
@@ -58,6 +70,9 @@ static void preview_quota(const struct admin *a, const struct difference *d, str
         const struct config_edit *edit = &g_array_index(edits, struct config_edit, i);
         if (edit->op == CONFIG_DELETE || g_ascii_strtod(edit->value, NULL) <= 0) /* A rate of 0 stops clients. */
             a->write->review->is_risky = true;
+        if (tightens_default(d, edit))
+            review_risk(
+                    a->write->review, "a new or lower default quota limits every client without a quota of its own");
     }
     admin_alter_config(a, &(struct alter_config){.path = d->subject->path, .scope = SCOPE_KEYS, .edits = edits}, plan);
 }
@@ -80,18 +95,6 @@ static void preview_quota_or_acls(const struct preview *p, struct difference *d)
     g_clear_pointer(&p->admin->write->review, review_free);
 }
 
-/* Returns true if the cluster says that this user lacks Alter on the cluster, which a change of ACLs needs. Kafka tells
- * that since 2.8, and has no request that validates such a change. */
-static bool lacks_alter_permission(const struct admin *a)
-{
-    g_autoptr(Request) r = cluster_operations_request();
-    query_send_now(a->write->query, query_route(a->write->query, TO_CONTROLLER).forwarder, r, 0);
-    const struct DescribeClusterResponse *told = request_wait(r);
-    if (!told || told->ErrorCode != KERR_NONE || told->ClusterAuthorizedOperations <= 0)
-        return false;
-    return !((uint32_t)told->ClusterAuthorizedOperations & 1U << OPERATION_ALTER);
-}
-
 static void check_acl_steps(const struct preview *p)
 {
     const struct difference *any = NULL;
@@ -106,7 +109,7 @@ static void check_acl_steps(const struct preview *p)
                         "%s can lock out the brokers or the administrator. If you mean that, add -o noguard", how);
         }
     }
-    if (any && lacks_alter_permission(p->admin))
+    if (any && permissions_lack_on_cluster(p->admin, OPERATION_ALTER))
         report_refusal(p, any, EACCES, "ACLs need the Alter permission on the cluster");
 }
 
@@ -244,6 +247,19 @@ static void preview_topics(const struct preview *p)
                 g_hash_table_lookup(p->reviews, topics[i].name));
 }
 
+static void preview_deletions(const struct preview *p)
+{
+    __attribute__((cleanup(write_end))) struct write_context write;
+    const struct admin a = write_begin_step(p->changes->scope.admin, &write);
+    p->changes->deletions = deletions_preview(&a, p->changes->differences);
+    for (guint i = 0; i < p->changes->deletions->len; i++) {
+        struct topic_deletion *d = p->changes->deletions->pdata[i];
+        if (d->err != 0)
+            report_refusal(p, d->difference, d->err, d->why);
+        take_review(d->difference, &d->preview);
+    }
+}
+
 static void clear_topic(void *topic)
 {
     g_array_unref((GArray *)((struct create_topic *)topic)->config);
@@ -267,11 +283,12 @@ void changes_preview(struct changes *changes, struct complaints *c)
             continue;
         /* Only the previews need the brokers' configs, and each reports if they are unknown. They are polled once. */
         query_reread(write.query, "/config/brokers", NULL);
-        if (d->subject->type == DEFINES_TOPIC)
-            add_topic(&p, d);
-        else
+        if (d->subject->type != DEFINES_TOPIC)
             preview_quota_or_acls(&p, d);
+        else if (!difference_deletes(d))
+            add_topic(&p, d);
     }
+    preview_deletions(&p);
     check_acl_steps(&p);
     if (changes->topics->len > 0)
         preview_topics(&p);
@@ -281,6 +298,7 @@ void changes_preview(struct changes *changes, struct complaints *c)
 void changes_clear(struct changes *changes)
 {
     acl_order_clear(&changes->acls);
+    g_clear_pointer(&changes->deletions, g_ptr_array_unref);
     g_clear_pointer(&changes->parts, g_ptr_array_unref);
     g_clear_pointer(&changes->topics, g_array_unref);
     g_clear_pointer(&changes->by_topic, g_hash_table_unref);

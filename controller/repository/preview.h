@@ -14,6 +14,7 @@ struct changes {
     struct acl_order acls;
     GArray *topics;         /* struct create_topic: the wanted state of each changed topic; `parts` borrows these */
     GPtrArray *parts;       /* struct topic_part: each creation, config change or growth; NULL if no topic changes */
+    GPtrArray *deletions;   /* struct topic_deletion */
     GHashTable *by_topic;   /* the name of a topic -> its struct difference */
     int32_t default_factor; /* the replication factor for new topics without one; 0 if the cluster fills it in */
     int64_t throttled_ms;   /* until when the controller mutation quota delays requests, or 0 if it never has */

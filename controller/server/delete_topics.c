@@ -49,7 +49,7 @@ static void plan(const struct admin *admin, void *about, struct plan *ret)
     if (lookup_topic_is_marked(admin->mirror, t->Name))
         ret->type = PLAN_NOTHING;
     else
-        admin_delete_topics(admin, &(struct delete_topics){&t->Name, 1, empty}, ret);
+        admin_delete_topics(admin, &(struct delete_topics){.names = &t->Name, .n = 1, .marker = empty}, ret);
 }
 
 static void marked(struct call *call, void *about, int err, const char *why)

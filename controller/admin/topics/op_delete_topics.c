@@ -6,10 +6,12 @@
 #include "controller/admin/writer.h"
 #include "controller/kafka/znode_edits.h"
 #include "controller/readers/settings.h"
+#include "fs/base/clock.h"
 #include "fs/base/units.h"
 #include "fs/tree/path.h"
 
 enum { PROBE_MS = 4000 };
+#define TERM_OF_MESSAGES "whether topic %s has messages"
 
 struct deletion {
     const char *name;
@@ -69,7 +71,7 @@ static void review_topic(const struct admin *a, const struct topic_usage *t)
 {
     bool unread = t->groups && t->groups->len == 0;
     g_autofree char *messages = usage_messages(t->uncounted, t->messages, t->at_least), *readers = usage_users(t);
-    g_autofree char *of_messages = g_strdup_printf("whether topic %s has messages", t->name);
+    g_autofree char *of_messages = g_strdup_printf(TERM_OF_MESSAGES, t->name);
     g_autofree char *of_tiering = g_strdup_printf("whether topic %s has data in Tiered Storage", t->name);
     g_autoptr(GString) text = g_string_new(NULL);
     g_string_printf(text, "deletes %s with %s", t->name, messages);
@@ -90,6 +92,12 @@ static void review_topic(const struct admin *a, const struct topic_usage *t)
     if (!t->empty && t->tiering == TIERING_ON)
         review_bind(a->write->review, of_tiering, "yes");
     review_bind_groups(a->write->review, t);
+}
+
+bool review_found_messages(const struct review *r, const char *topic)
+{
+    g_autofree char *term = g_strdup_printf(TERM_OF_MESSAGES, topic);
+    return review_has_term(r, term);
 }
 
 /* Returns whether the topic has never had a partition, and its znode holds a valid assignment. A znode without any
@@ -122,7 +130,7 @@ static void review(const struct admin *a, void *state, struct plan *plan)
             review_change(a->write->review, "marks %s for deletion%s", name,
                     lookup_topic_exists(a->mirror, name) ? ", which has no partitions" : "");
     }
-    usage_read(a->write->query, &u);
+    usage_read_for_review(a, &u);
     for (guint i = 0; i < u.topics->len; i++)
         review_topic(a, &g_array_index(u.topics, struct topic_usage, i));
     if (u.topics->len > 1)
@@ -216,12 +224,12 @@ static bool is_replaced(const struct topic_assignment *old, const struct topic_a
 }
 
 /* Compares `d->topic`, which the mount showed before the tree was refreshed, with the current topic. The deletion stays
- * DUE only if that is still the same topic. */
-static void check_still_same_topic(const struct admin *a, struct deletion *d, struct plan *plan)
+ * DUE only if that is still the same topic, and has `topic_id` unless that is NULL. */
+static void check_still_same_topic(const struct admin *a, const char *topic_id, struct deletion *d, struct plan *plan)
 {
     g_autoptr(TopicAssignment) shown = d->topic;
     d->topic = topic_assignment_read(a->mirror, d->name, NULL);
-    if (d->topic && !is_replaced(shown, d->topic))
+    if (d->topic && !is_replaced(shown, d->topic) && (!topic_id || strcmp(topic_id, d->topic->topic_id) == 0))
         return;
     d->state = FAILED;
     if (d->topic) { /* the error is not ESTALE, because the kernel would then repeat the call */
@@ -252,7 +260,8 @@ static struct deletion *find_deletion(
     return NULL;
 }
 
-/* Sends the deletions that are DUE. Returns true if some were throttled and can now be sent again. */
+/* Sends the deletions that are DUE. Returns true if some were throttled and can now be sent again. Under
+ * --apply, the caller waits for the quota instead. */
 static bool send_due(const struct admin *a, const GPtrArray *all, struct plan *plan)
 {
     g_autoptr(Request) r = request_new(&DeleteTopicsRequest_message, 0);
@@ -272,10 +281,12 @@ static bool send_due(const struct admin *a, const GPtrArray *all, struct plan *p
         return false;
     g_autoptr(GArray) results = writer_call(a, TO_CONTROLLER, r, (size_t)body->Topics.n, body->TopicNames.items, plan);
     bool again = false;
+    if (a->write->is_step && request_throttle_ms(r) > 0)
+        a->write->throttled_ms = monotonic_ms() + request_throttle_ms(r);
     for (guint i = 0; i < results->len; i++) {
         struct result *result = &g_array_index(results, struct result, i);
         struct deletion *d = find_deletion(all, result->item);
-        if (result->code == KERR_THROTTLING_QUOTA_EXCEEDED &&
+        if (result->code == KERR_THROTTLING_QUOTA_EXCEEDED && !a->write->is_step &&
                 (again || request_outwait_throttle(r, query_route(a->write->query, TO_CONTROLLER).deadline_ms))) {
             again = true;
             continue;
@@ -433,7 +444,7 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
     bool due = a->write->review || admin_reread(a, path, plan);
     for (guint i = 0; due && i < all->len; i++) {
         struct deletion *d = all->pdata[i];
-        check_still_same_topic(a, d, plan);
+        check_still_same_topic(a, ((struct deletions *)state)->op->topic_id, d, plan);
         if (d->state == DUE)
             probe_holders(a, d->topic, probes);
     }

@@ -126,7 +126,7 @@ static void compare_counts(struct comparison *c, const struct create_topic *want
                 "the field out",
                 now.partitions, wanted->partitions, now.partitions);
     }
-    if (wanted->replication_factor == 0 || wanted->replication_factor == now.replication_factor)
+    if (wanted->replication_factor == 0 || topic_counts_have_factor(&now, wanted->replication_factor))
         return;
     if (now.replication_factor == 0)
         add_refused_part(c, topic, EOPNOTSUPP, "its replication factor is unknown. Leave the field out");

@@ -25,6 +25,9 @@ const char *usage_tiering(const struct topic_usage *t);
 void review_internal_topic(struct review *r, const char *topic);
 /* Makes the confirmation fail if the preview showed no group for the topic, and now a group uses it or may do so. */
 void review_bind_groups(struct review *r, const struct topic_usage *t);
+/* Returns whether the preview of a deletion has found that the topic has messages, or may have some. This function is
+ * in op_delete_topics.c. */
+bool review_found_messages(const struct review *r, const char *topic);
 /* Returns whether the topic's last write is more than an hour old. */
 bool usage_is_idle(const struct topic_usage *t);
 /* Returns the time of the last write, or "unknown". For an idle topic it adds the age. The caller frees it. */

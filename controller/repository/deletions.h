@@ -1,0 +1,20 @@
+#pragma once
+/* Deletes the topics whose entries have "delete", with the mount's operation. As with -o confirm, the preview is a held
+ * write and the deletion is its confirmation, which fails if the topic has got messages or readers in between. These
+ * functions block, and `a` is a step (write_begin_step() in admin/write.h) of their own. */
+#include "controller/admin/write.h"
+#include "controller/repository/differences.h"
+
+struct topic_deletion {
+    struct difference *difference;
+    struct review preview;
+    int err; /* The deletion is refused if this is not 0. */
+    char *why;
+};
+
+/* Returns a struct topic_deletion for each difference that deletes a topic, and completes the IDs of these. */
+GPtrArray *deletions_preview(const struct admin *a, const GPtrArray *differences);
+void deletion_send(const struct admin *a, const struct topic_deletion *d, struct plan *ret);
+/* Waits until no broker serves the deleted topics, so that removing their ACLs cannot expose their messages. Returns
+ * NULL, or the reason why it has given up, which the caller frees. */
+char *deletions_await(const struct admin *a, const GPtrArray *deletions);
