@@ -158,16 +158,23 @@ job() {
     fi
     PATH=$W:$PATH "${wrapper[@]}" sh -ec "${script//kafka:\/\/broker:9092/$LIVE}"
 }
-# pipeline STATUS: commits, and runs both jobs. The second has this status.
+# pipeline STATUS: runs both jobs. The second has this status.
 pipeline() {
-    git commit -qam change
     job 'Review in a pipeline'
     run "-$1" job 'Apply in a pipeline'
 }
+# push FILTER: edits the topics with jq, commits everything, and pushes that.
+push() {
+    jq ".topics |= ($1)" topics.json >../edited && mv ../edited topics.json
+    git add topics.json access
+    git commit -qm change
+    git push -q origin main
+}
+clicks_has() { is "$(field "$M/config/topics/clicks" '.config["max.message.bytes"] // "default"')" "$1"; }
 
 # bats test_tags=slow
 @test "git.md: the repository reaches both clusters, and its pipeline approves only what is harmless" {
-    local authorizer=authorizer.class.name=kafka.security.authorizer.AclAuthorizer id file
+    local authorizer=authorizer.class.name=kafka.security.authorizer.AclAuthorizer id file limit='.clicks.config["max.message.bytes"]'
     tee -a "$C"/*.properties <<<"$authorizer"
     mkdir "$W"/other{,-cluster}
     for id in 11 12; do broker_file $id "$authorizer" >"$W/other-cluster/server-$id.properties"; done
@@ -177,26 +184,61 @@ pipeline() {
     echo 'Allow Read * User:anna' >>"$M/kafka-acl/Topic/orders"
     "$KAFKAFS" "$W/other-cluster" "$W/other" 3>&- 4>&-
     printf '[user]\nname = test\nemail = test@test.invalid\n[safe]\ndirectory = *\n' >"$W/gitconfig"
-    export GIT_CONFIG_GLOBAL=$W/gitconfig XDG_STATE_HOME=$W/state
-    examples guide/git.md "kafka://broker:9092=${LIVE%%,*}" "kafka://other:9092=kafka://$(<"$W/other/.state/bootstrap")"
+    export GIT_CONFIG_GLOBAL=$W/gitconfig XDG_STATE_HOME=$W/state CLUSTER_ID
+    git init -q --bare origin
+    examples guide/git.md "kafka://broker:9092=${LIVE%%,*}" "kafka://other:9092=kafka://$(<"$W/other/.state/bootstrap")" \
+        git@example.com:cluster.git=../origin
     for file in .state/admin/topics .state/tables/acls; do cmp "$M/$file" "$W/other/$file"; done
     cd cluster
     cp "$KAFKAFS" "$W/kafkafs"
-    sed -i 's/"partitions":3/"partitions":4/' topics.json
+    CLUSTER_ID=$(field "$M/cluster/id" .id)
+
+    # A revert removes a topic's first override.
+    push "$limit = 1000"
     pipeline 0
-    git rm -q access/kafka-acl/Topic/orders
-    pipeline 2
-    [ -e "$M/kafka-acl/Topic/orders" ]
-    cp changes approved
-    job 'Apply in a pipeline'
-    [ ! -e "$M/kafka-acl/Topic/orders" ]
-    echo flush.ms=9 >>"$M/config/topics/orders"
-    echo '{"version":2,"entity_path":"topics/orders"}' >"$M/config/changes/config_change_"
-    sed -i '/clicks/s/4/5/' topics.json
-    pipeline 2
-    grep flush.ms "$M/config/topics/orders"
-    echo another >cluster-id
-    run -1 job 'Review in a pipeline'
+    clicks_has 1000
+    git revert --no-edit HEAD && git push -q origin main
+    pipeline 0
+    clicks_has default
+
+    # The old commit is not applied again, although the cluster equals its base, and this clone takes it for the newest.
+    git checkout -q HEAD^ && git update-ref refs/remotes/origin/main HEAD
+    APPROVED=yes pipeline 1
+    is "$(cut -d' ' -f1 changes)" change
+    clicks_has default
+    git checkout -q main
+
+    # A later commit does not undo a rollback by hand.
+    push "$limit = 2000"
+    pipeline 0
+    "$KAFKAFS" -o write --run "$LIVE" -- sh -c 'echo max.message.bytes= >>config/topics/clicks'
+    push '.orders.config["flush.ms"] = 9'
+    pipeline 1
+    clicks_has default
+    push '.clicks.config = {}'
+    APPROVED=yes pipeline 0
+
+    # A quota for all users waits for a person.
+    mkdir -p 'access/config/users/<default>'
+    echo producer_byte_rate=10 >'access/config/users/<default>/.data'
+    push .
+    pipeline 1
+    [ ! -e "$M/config/users/<default>" ]
+    rm -r access/config
+
+    # A stray topic stops no other change, and the entry that its line shows deletes it.
+    topic stray '{"0":[1]}'
+    push '.clicks.partitions = 4'
+    pipeline 0
+    is "$(field "$M/brokers/topics/clicks/.data" '.partitions | length')" 4
+    push ". + {$(grep -o '"stray":{[^}]*}' changes)}"
+    pipeline 1
+    [ -e "$M/brokers/topics/stray" ]
+    APPROVED=yes pipeline 0
+    settle
+    [ ! -e "$M/brokers/topics/stray" ]
+
+    for id in another ''; do CLUSTER_ID=$id run -1 job 'Review in a pipeline'; done
 }
 
 @test "control: an example with other output, or with a failing command, fails" {

@@ -87,6 +87,86 @@ commit() { mkdir "$H/.state/groups/$1" && echo "$2 0 0" >>"$H/.state/groups/$1/o
     review
 }
 
+@test "each field that changes after the review is noticed, before the change is made and afterwards" {
+    local file script
+    edit '.new = {partitions: 2, replication_factor: 2, config: {"flush.ms": "9"}}'
+    acl "$ACLS/Topic/orders" Allow:{anna,bert} Deny:eve
+    put "$QUOTAS/clients/app" producer_byte_rate=7000
+    run -1 review
+    cp -r "$R" reviewed
+    while read -r file script; do
+        rm -r "$R" && cp -r reviewed "$R"
+        sed -i "$script" "$R/$file"
+        run -1 cmp -s "$R/$file" "reviewed/$file"
+        unchanged run -1 apply
+        says 'not expected'
+    done <<'END'
+topics.json /"new"/,$s/"partitions": 2/"partitions": 3/
+topics.json /"new"/,$s/"replication_factor": 2/"replication_factor": 1/
+topics.json /"new"/,${/replication_factor/d}
+topics.json s/"9"/"8"/
+topics.json s/flush.ms/flush.messages/
+access/config/clients/app s/7000/7001/
+access/config/clients/app s/$/\nconsumer_byte_rate=7000/
+access/kafka-acl/Topic/orders s/bert/otto/
+access/kafka-acl/Topic/orders s/bert","permissionType":"Allow/bert","permissionType":"Deny/
+access/kafka-acl/Topic/orders s/\(bert[^}]*\)Read/\1Write/
+access/kafka-acl/Topic/orders s/\(bert[^}]*\)\*/\110.0.0.1/
+END
+    rm -r "$R" && cp -r reviewed "$R"
+    edit '.new.replication_factor = 1'
+    on_repository --diff >other || [ $? = 1 ]
+    on_repository --apply --expect=other
+    run -1 apply
+    says 'expected, but not found: * brokers/topics/new'
+}
+
+@test "a change counts as made only if the cluster has its value" {
+    edit '.orders.config = {}'
+    run -1 review
+    edit 'del(.orders)'
+    run -1 apply
+    says 'expected, but not found'
+    rm "$H/config/topics/orders"
+    apply
+    rm "$R/topics.json"
+    run -1 apply
+}
+
+@test "a new or lower default quota is risky, and a higher one is not" {
+    local file
+    for file in 'users/<default>/.data' 'clients/<default>' 'users/anna/clients/<default>' users/bert/.data; do
+        put "$QUOTAS/$file" producer_byte_rate=5000
+    done
+    run -1 review
+    is "$(kinds | sed 's, config/, ,g')" 'risky clients/<default>,risky users/<default>/.data,risky users/anna/clients/<default>,change users/bert/.data'
+    apply
+    put "$QUOTAS/users/<default>/.data" producer_byte_rate=10000
+    put "$QUOTAS/clients/<default>" producer_byte_rate=900
+    put "$QUOTAS/users/anna/clients/<default>" 'producer_byte_rate=6000\nconsumer_byte_rate=9000'
+    run -1 review
+    is "$(kinds | sed 's, config/, ,g')" 'risky clients/<default>,risky users/anna/clients/<default>,change users/<default>/.data'
+}
+
+@test "while a move changes the replication factor, the old and the new one are both right" {
+    local partitions factor
+    topic moved '{"0":[1],"1":[1]}'
+    save
+    rm "$H/brokers/ids/2"
+    for partitions in 1 '0, 1'; do
+        jq -n "{version: 1, partitions: [{topic: \"moved\", partition: ($partitions), replicas: [1, 2]}]}" >"$H/admin/reassign_partitions"
+        for factor in 1 2; do
+            edit ".moved.replication_factor = $factor"
+            review
+        done
+        edit '.moved.replication_factor = 3'
+        run -2 review
+        rm "$H/admin/reassign_partitions"
+    done
+    edit '.moved.replication_factor = 2'
+    run -2 review
+}
+
 @test "only what can lock out the brokers or the administrator needs -o noguard" {
     local status list
     while read -r status list; do
@@ -162,26 +242,29 @@ END
     says 'config/clients/app: this still differs'
 }
 
-# during_first_request COMMAND: runs it while --apply, whose pid is APPLY, waits for CreateAcls. Sets `status` and `output`.
 during_first_request() {
     start_proxy
     edit_everything
     run -1 review
-    touch "$P/held.CreateAcls"
-    "$KAFKAFS" --apply --expect=changes "$C" "$R" >applied 2>errors 3>&- 4>&- &
-    APPLY=$!
-    until_says CreateAcls grep -x CreateAcls "$P/requests"
-    "$@"
-    rm "$P/held.CreateAcls"
-    status=0
-    wait $APPLY || status=$?
-    output=$(<errors)
+    during CreateAcls "$@"
 }
 
 @test "another client's change during the run is not overwritten" {
     during_first_request put "$H/config/topics/orders" 'retention.ms=-1\nflush.ms=5'
     says 'brokers/topics/orders: another client has changed this'
     is "$status $(field "$H/config/topics/orders" '.config["flush.ms"]')" '2 5'
+}
+
+@test "another client's quota is not overwritten, although it was set after the topics were compared" {
+    start_proxy
+    edit '.orders.config["flush.ms"] = 9'
+    acl "$ACLS/Topic/orders" Allow:anna
+    put "$QUOTAS/clients/app" producer_byte_rate=7000
+    run -1 review
+    during IncrementalAlterConfigs put "$H/config/clients/app" producer_byte_rate=8000
+    says 'config/clients/app: another client has changed this'
+    is "$status $(kinds applied)" '2 change brokers/topics/orders'
+    is "$(field "$H/config/clients/app" .config.producer_byte_rate) $(entries)" '8000 Allow:anna Deny:eve'
 }
 
 @test "a signal ends the run after its request, with a report" {

@@ -41,3 +41,24 @@ edit_everything() {
     acl $ACLS/Topic/orders Allow:bert Deny:mallory
     put $QUOTAS/clients/app producer_byte_rate=7000
 }
+# during REQUEST COMMAND...: runs the command while the proxy holds the first such request of --apply that is no validation.
+# APPLY is the pid of --apply. Sets `status` and `output`.
+during() {
+    local request=$1 nth=1
+    if [[ $request == @(CreateAcls|DeleteTopics) ]]; then
+        touch "$P/held.$request"
+    else
+        nth=2
+        echo held >"$P/then.$request"
+    fi
+    : >"$P/requests"
+    "$KAFKAFS" --apply --expect=changes "$C" "$R" >applied 2>errors 3>&- 4>&- &
+    APPLY=$!
+    until_says "$nth" grep -cx "$request" "$P/requests"
+    "${@:2}"
+    rm "$P/held.$request"
+    status=0
+    # shellcheck disable=SC2034 # The tests read it.
+    wait $APPLY || status=$?
+    output=$(<errors)
+}

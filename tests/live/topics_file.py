@@ -60,7 +60,8 @@ def the_guide_works(old, new):
     old.catch_up()
     (old.dir / 'gitconfig').write_text('[user]\nname = test\nemail = test@test.invalid\n')
     command = [sys.executable, Path(__file__).parent.parent / 'lib/manual.py', 'guide/git.md', 'tests/e2e/manual.bats',
-               f'kafka://broker:9092=kafka://{old.address(1)}', f'kafka://other:9092={new.source}']
+               f'kafka://broker:9092=kafka://{old.address(1)}', f'kafka://other:9092={new.source}', 'git@example.com:cluster.git=../origin']
+    subprocess.run(['git', 'init', '-q', '--bare', old.dir / 'origin'], check=True)
     env = {**old.env, 'GIT_CONFIG_GLOBAL': str(old.dir / 'gitconfig'), 'XDG_STATE_HOME': str(old.dir)}
     result = subprocess.run(command, cwd=old.dir, env=env, capture_output=True, text=True)
     assert result.returncode == 0, result.stdout + result.stderr

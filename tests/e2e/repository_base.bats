@@ -1,0 +1,90 @@
+# --diff --base. manual.bats runs the pipeline that uses it.
+load ../lib/mount
+load ../lib/proxy
+load ../lib/repository
+
+setup() {
+    start_repository
+    commit
+}
+commit() { rm -rf base && cp -r "$R" base; }
+based() { review --base=base; }
+drifted() { kinds <(grep '^[^:]*: drift: ' changes | sort -k3); }
+
+@test "only the lines whose value in the cluster is not that of the base say drift, and their IDs stay" {
+    local name
+    for name in configured grown removed wider unmanaged; do topic $name '{"0":[1]}'; done
+    put "$H/config/clients/gone" producer_byte_rate=9000
+    save
+    edit 'del(.unmanaged.config) | .orders.config["retention.ms"] = " -1" | del(.orders.partitions)'
+    commit
+    edit '.new.partitions = 1 | .orders.config["flush.ms"] = 9 | .grown.partitions = 3 | .adopted.partitions = 2
+        | .unmanaged.partitions = 2 | .wider = {partitions: 2}'
+    put "$QUOTAS/clients/app" producer_byte_rate=7000
+    acl "$ACLS/Topic/orders" Allow:anna
+    run -1 based
+    is "$(grep ^risky changes | kinds /dev/stdin)/$(drifted)" 'risky kafka-acl/Topic/orders/'
+
+    echo flush.ms=5 | tee -a "$H"/config/topics/{configured,unmanaged}
+    mkdir "$H/brokers/topics/grown/partitions/1"
+    cp "$H/.state/plans/replicas/wider/2" "$H/admin/reassign_partitions"
+    delete_topic removed
+    for name in adopted stray; do topic $name '{"0":[1]}'; done
+    rm "$H/config/clients/gone"
+    acl "$H/kafka-acl/Topic/added" Allow:otto
+    settle
+    run -1 review
+    cut -d' ' -f2 changes | sort >ids
+    run -1 based
+    is "$(drifted)" "$(printf 'risky %s\n' brokers/topics/{adopted,configured,grown,removed,unmanaged,wider} config/clients/gone \
+        kafka-acl/Topic/added | paste -sd,)"
+    is "$(kinds <(tail -4 changes))" 'change brokers/topics/new,change brokers/topics/orders,change config/clients/app,manual brokers/topics/stray'
+    cut -d' ' -f2 changes | sort | diff ids -
+    apply
+}
+
+@test "what the base manages does not stay silently" {
+    topic plain '{"0":[1]}'
+    topic outside '{"0":[1]}'
+    save
+    commit
+    echo flush.ms=5 >>"$H/config/topics/outside"
+    edit 'del(.plain.config, .outside.config)'
+    for command in based review apply; do
+        run -0 $command
+        is "$output" 'kafkafs: warning: topic outside (repo/topics.json: line 10): the entry has no "config", so the cluster keeps flush.ms'
+    done
+    edit 'del(.orders.config)'
+    run -2 based
+    says 'topic orders*retention.ms*"config":{}'
+    [ ! -s changes ]
+    for half in topics.json access; do
+        save
+        rm -r "${R:?}/$half"
+        run -2 based
+        says "the base has $half"
+        rm -r "base/$half"
+        based
+        save
+        commit
+    done
+}
+
+@test "an invalid base makes every change risky, and a missing one is an error" {
+    local damage
+    topic stray '{"0":[1]}'
+    for damage in 'echo { >topics.json' 'echo x >access/config/clients/app' 'rm -r ./*' \
+        'echo "{\"topics\":{\"orders\":{\"delete\":true}}}" >topics.json'; do
+        commit
+        (cd base && sh -c "$damage")
+        put "$QUOTAS/clients/app" producer_byte_rate=7000
+        run -1 based
+        says 'warning: every change is risky, because the base is invalid: *base'
+        is "$(kinds)" 'risky config/clients/app,manual brokers/topics/stray'
+    done
+    apply
+    run -2 review --base=missing
+    run -2 review --base=
+    run -2 apply --base=base
+    says 'only to --diff'
+}
