@@ -36,7 +36,7 @@ static void check_permissions(const struct admin *a, const GPtrArray *deletions)
     struct query *q = a->write->query;
     if (client_names_no_topics(q->readers->config.client))
         return;
-    if (admin_is_kraft(a) && !permissions_lack_on_cluster(a, OPERATION_CLUSTER_ACTION))
+    if (admin_is_kraft(a) && (permissions_on_cluster(a) & 1 << OPERATION_CLUSTER_ACTION))
         return;
     g_autoptr(GHashTable) by_name = g_hash_table_new(g_str_hash, g_str_equal);
     Request *r = metadata_request();

@@ -4,5 +4,6 @@
 
 /* Returns true if the AuthorizedOperations of a response are known, and lack this ACL operation. */
 bool permissions_lack(int32_t authorized, int operation);
-/* Returns true if the cluster says that the user lacks this operation on it. Kafka tells that since 2.8. It blocks. */
-bool permissions_lack_on_cluster(const struct admin *a, int operation);
+/* Returns the AuthorizedOperations of the cluster, or 0 if it does not tell them. Kafka tells them since 2.8, to users
+ * who may describe the cluster. It blocks. */
+int32_t permissions_on_cluster(const struct admin *a);

@@ -109,7 +109,7 @@ static void check_acl_steps(const struct preview *p)
                         "%s can lock out the brokers or the administrator. If you mean that, add -o noguard", how);
         }
     }
-    if (any && permissions_lack_on_cluster(p->admin, OPERATION_ALTER))
+    if (any && permissions_lack(permissions_on_cluster(p->admin), OPERATION_ALTER))
         report_refusal(p, any, EACCES, "ACLs need the Alter permission on the cluster");
 }
 

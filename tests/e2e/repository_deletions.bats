@@ -112,6 +112,16 @@ recreate() { delete_topic "$1" && topic "$1" '{"0":[1]}'; }
     done
 }
 
+@test "a topic that a client creates again during the run gets a warning, and stays" {
+    start_proxy
+    mark orders
+    rm "$ACLS/Topic/orders"
+    run -1 review
+    during DeleteAcls topic orders '{"0":[1]}'
+    says 'warning: brokers/topics/orders: *created it again'
+    is "$status $(topics)" '0 orders spare'
+}
+
 @test "deletions come after the quotas and before the removed ACLs, and wait for the mutation quota" {
     start_proxy
     mark orders spare

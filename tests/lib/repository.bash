@@ -45,7 +45,7 @@ edit_everything() {
 # APPLY is the pid of --apply. Sets `status` and `output`.
 during() {
     local request=$1 nth=1
-    if [[ $request == @(CreateAcls|DeleteTopics) ]]; then
+    if [[ $request == @(CreateAcls|DeleteAcls|DeleteTopics) ]]; then
         touch "$P/held.$request"
     else
         nth=2

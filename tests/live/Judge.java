@@ -115,7 +115,7 @@ public final class Judge {
             case "resume" -> count(words.pop(), settings("group.id=" + name, "enable.auto.commit=false",
                     "auto.offset.reset=latest"));
             case "committed" -> committed(name);
-            case "join" -> join(name, words.pop(), words.pop(), words.pop());
+            case "join" -> join(name, words.pop(), words.pop(), words.pop(), pairs(words));
             case "share" -> share(name, words.pop());
             case "process" -> process(name, Integer.parseInt(words.pop()));
             case "leave" -> members.remove(name + " " + words.pop()).leave();
@@ -492,9 +492,10 @@ public final class Judge {
     }
 
     /** join GROUP CLIENT TOPIC,... classic|consumer. "members" shows when it has partitions; "leave GROUP CLIENT" ends it. */
-    private Void join(String group, String client, String topics, String protocol) {
+    private Void join(String group, String client, String topics, String protocol, Map<String, String> extra) {
         var settings = settings("group.id=" + group, "client.id=" + client, "group.protocol=" + protocol,
                 "enable.auto.commit=false", "allow.auto.create.topics=false", "fetch.max.wait.ms=100");
+        settings.putAll(extra);
         if (protocol.equals("classic"))
             settings.put("heartbeat.interval.ms", 100);
         var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());

@@ -55,6 +55,9 @@ class Repository:
         file = self.dir / 'topics.json'
         file.write_text(json.dumps({'topics': json.loads(file.read_text())['topics'] | changed}))
 
+    def delete(self, *names):
+        self.topics({name: {'delete': self.c.ask(f'topic-id {name}')} for name in names})
+
     def put(self, path, text):
         file = self.dir / 'access' / path
         file.parent.mkdir(parents=True, exist_ok=True)
@@ -201,6 +204,111 @@ def a_mutation_quota_is_waited_for(c):
     eventually(lambda: equal([len(c.ask(f'replicas {name}').split('/')) for name in topics], [3, 35, 2]))
 
 
+def a_deletion_shows_its_loss_and_spares_a_later_topic(c):
+    c.full_topic('doomed')
+    c.topic('unused', '1')
+    c.given('commit billing doomed 42')
+    r = Repository(c)
+    r.delete('doomed', 'unused')
+    find('(?s)risky .*doomed with up to 100 messages.*read by billing.*risky .*unused with 0 messages', r.review().stdout)
+    c.produce('unused', days=0)
+    find('not expected: .*unused', r.apply(1).stderr)
+    c.shows('count doomed', '100')
+    r.deploy()
+    for name in 'doomed', 'unused':
+        c.shows(f'topics {name}', 'none')
+    c.produce('doomed', days=0)
+    r.apply()
+    find('^manual - brokers/topics/doomed: ', r.review().stdout)
+    r.apply()
+    c.shows('count doomed', '100')
+
+
+def a_topic_that_a_running_consumer_creates_again_stays(c):
+    c.full_topic('polled')
+    c.given('join poller app polled classic allow.auto.create.topics=true')
+    eventually(lambda: find('polled', c.ask('members poller')))
+    r = Repository(c)
+    r.delete('polled')
+    old_id = c.ask('topic-id polled')
+    find('read by poller', r.review().stdout)
+    r.apply()
+    eventually(lambda: find('^manual - brokers/topics/polled: ', r.review().stdout))
+    c.produce('polled', days=0)
+    r.apply()
+    assert c.ask('topic-id polled') != old_id
+    c.shows('count polled', '100')
+    c.ask('stop-clients')
+
+
+def a_kill_between_deletions_leaves_each_deny_of_a_topic_with_messages(c):
+    names = [f'vault.{n:02}' for n in range(20)]
+    r = Repository(c)
+    r.topics({name: {'partitions': 1} for name in names})
+    r.acls(f'{PREFIXED}vault.', 'Allow Read anna')
+    for name in names:
+        r.acls(f'{LITERAL}{name}', 'Deny Read anna')
+    r.deploy()
+    c.produce(names[-1], days=0)
+    r.delete(*names)
+    for name in names:
+        r.remove(f'{LITERAL}{name}')
+    r.review()
+    with subprocess.Popen(r.command('--apply', f'--expect={r.dir}/changes'), stdout=subprocess.PIPE, text=True) as process:
+        first = process.stdout.readline()
+        process.kill()
+    find(f' brokers/topics/{names[0]}: ', first)
+    c.catch_up()
+    c.shows(f'count {names[-1]}', '100')
+    c.reads('anna', names[-1], DENIED)
+    r.apply(1)
+    r.deploy()
+    c.shows(f'topics {names[-1]}', 'none')
+    c.shows(f'acls {names[-1]}', 'none')
+
+
+def a_deletion_needs_its_permission_before_anything_is_sent(c):
+    for name in 'shared.a', 'shared.b':
+        c.full_topic(name)
+        c.given(*(f'allow team {operation} TOPIC {name}' for operation in ('DESCRIBE', 'DESCRIBE_CONFIGS')))
+    c.given('allow team DELETE TOPIC shared.a')
+    r = Repository(c, 'team', '*\n!brokers/topics/shared.*\n')
+    r.delete('shared.a', 'shared.b')
+    find('shared.b.*could not validate', r.review().stderr)
+    find('shared.b.*Delete permission', r.apply(2).stderr)
+    c.shows('count shared.a', '100')
+    c.given('allow team DELETE TOPIC shared.b')
+    c.catch_up()
+    r.deploy()
+    c.shows('topics shared.b', 'none')
+
+
+def deletions_wait_for_the_mutation_quota(c):
+    """This follows a_mutation_quota_is_waited_for."""
+    r = Repository(c, 'team', '*\n!brokers/topics/team.*\n')
+    r.delete('team.a', 'team.b', 'team.c')
+    r.review()
+    find('waiting .* for the controller mutation quota', r.apply().stderr)
+    c.shows('topics team.c', 'none')
+
+
+def both_factors_of_a_move_are_right(c):
+    c.topic('widening', '1', 'follower.replication.throttled.replicas=*')
+    c.produce('widening', 2000, 10000, days=0)
+    c.given('set-config brokers/2 follower.replication.throttled.rate=1')
+    c.catch_up()
+    r = Repository(c)
+    c.given('move widening 1,2')
+    c.shows('replicas widening', '1,2')
+    for factor in 1, 2:
+        r.topics({'widening': {'replication_factor': factor}})
+        r.run(0, '--diff')
+    c.given('set-config brokers/2 follower.replication.throttled.rate=1000000000')
+    c.shows('moves', 'none')
+    r.topics({'widening': {'replication_factor': 1}})
+    find('factor is 2, not 1', r.run(2, '--diff').stderr)
+
+
 def run_on(run, judge, mode, version, allows_everyone, *tests):
     name = f'repository-{version}-{"open" if allows_everyone else "closed"}'
     c = run.cluster(Real, judge, name)
@@ -224,7 +332,7 @@ IF_OPEN = the_first_entries_of_the_cluster_do_not_lock_out_their_author, a_hidde
 @suite('repository')
 def on_kafka_4(run):
     judge = run.judge('4.4.0')
-    run_on(run, judge, Kraft, '4.4.0', False, *IF_CLOSED, odd_names_come_back)
+    run_on(run, judge, Kraft, '4.4.0', False, *IF_CLOSED, odd_names_come_back, a_deletion_shows_its_loss_and_spares_a_later_topic)
     run_on(run, judge, Kraft, '4.4.0', True, *IF_OPEN)
 
 
@@ -233,4 +341,15 @@ def in_zookeeper_mode_and_under_a_quota(run):
     judge = run.judge()
     run_on(run, judge, ZooKeeperMode, '2.8.2', False, *IF_CLOSED)
     run_on(run, judge, ZooKeeperMode, '3.9.1', True, *IF_OPEN, an_acl_that_hides_a_topic_from_its_author_is_applied_with_a_warning)
-    run_on(run, judge, Kraft, '3.9.1', False, a_team_needs_only_its_prefix, a_mutation_quota_is_waited_for)
+    run_on(run, judge, Kraft, '3.9.1', False, a_team_needs_only_its_prefix, a_mutation_quota_is_waited_for,
+           deletions_wait_for_the_mutation_quota)
+
+
+@suite('repository-deletions', stage='extended')
+def with_deletions(run):
+    judge = run.judge('4.4.0')
+    deletions = (a_deletion_shows_its_loss_and_spares_a_later_topic, a_topic_that_a_running_consumer_creates_again_stays,
+                 a_kill_between_deletions_leaves_each_deny_of_a_topic_with_messages,
+                 a_deletion_needs_its_permission_before_anything_is_sent)
+    run_on(run, judge, Kraft, '4.4.0', False, *deletions)
+    run_on(run, judge, ZooKeeperMode, '3.9.1', False, *deletions, both_factors_of_a_move_are_right)
