@@ -127,7 +127,10 @@ END
     edit 'del(.orders)'
     run -1 apply
     says 'expected, but not found'
-    rm "$H/config/topics/orders"
+    start_proxy
+    echo 'own orders' >"$P/spoil.DescribeConfigs"
+    run -1 apply
+    rm "$P/spoil.DescribeConfigs" "$H/config/topics/orders"
     apply
     rm "$R/topics.json"
     run -1 apply
