@@ -1,5 +1,6 @@
 #include "controller/repository/complaints.h"
 
+#include <string.h>
 #include "fs/base/text.h"
 
 enum { MAX_SUBJECTS = 20 };
@@ -9,10 +10,22 @@ struct complaint {
     GPtrArray *subjects;
 };
 
+/* Returns the format with [hidden] in place of its arguments. Of the full message, it keeps only the line number. */
+static char *hide_arguments(const char *fmt, const char *message)
+{
+    g_autoptr(GRegex) arguments = g_regex_new("%\\w+((: )?%\\w+)*", G_REGEX_RAW, 0, NULL);
+    g_autofree char *rest = g_regex_replace_literal(arguments, fmt, -1, 0, "[hidden]", 0, NULL);
+    bool has_line = g_regex_match_simple("^line \\d+[,:]", message, G_REGEX_RAW, 0);
+    return g_strdup_printf("%.*s%s%s. A link can lead to a secret, so to see the details, replace it with a copy",
+            has_line ? (int)strcspn(message, ",:") : 0, message, has_line ? ": " : "", rest);
+}
+
 G_GNUC_PRINTF(4, 0)
 static void add(struct complaints *c, const char *prefix, const char *subject, const char *fmt, va_list args)
 {
-    g_autofree char *cause = g_strdup_vprintf(fmt, args);
+    g_autofree char *message = g_strdup_vprintf(fmt, args);
+    bool may_quote_secret = subject && g_str_has_suffix(subject, THROUGH_A_LINK) && strchr(fmt, '%');
+    g_autofree char *cause = may_quote_secret ? hide_arguments(fmt, message) : g_strdup(message);
     if (!c->by_cause)
         c->by_cause = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     struct complaint *same = g_hash_table_lookup(c->by_cause, cause);

@@ -2,6 +2,10 @@
 /* Collects errors and warnings, so that the user learns of all faults at once. Pure. */
 #include <glib.h>
 
+/* This ends the subject of a file that is reached through a symbolic link. A pull request can link to a secret, so a
+ * message about such a subject has only the fixed text of its format, and the line number that it begins with. */
+#define THROUGH_A_LINK " (through a link)"
+
 /* A zeroed struct has no complaints. */
 struct complaints {
     GHashTable *by_cause;

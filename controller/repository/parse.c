@@ -21,7 +21,7 @@ static struct bytes *read_text(const struct repository *r, const char *file, str
     if (!raw)
         return NULL;
     g_autoptr(Bytes) text = written_text_clean(raw);
-    g_autofree char *name = repository_name(r, file);
+    g_autofree char *name = repository_subject(r, file);
     if (strlen(text->data) != text->len) {
         g_autofree char *why = written_text_why_refused(raw->data, raw->len);
         g_autofree char *position = json_position(text->data, strlen(text->data));
@@ -64,10 +64,19 @@ static void add_topic(GHashTable *definitions, const struct create_topic *topic,
         complaints_warn(c, origin, "the throttled replicas belong to the moves of one cluster, and are not compared");
 }
 
+/* Returns the subject for complaints about a topic. It lacks the topic's name if the file is reached through a link. */
+static char *topic_origin(const struct repository *r, const char *topic, size_t line)
+{
+    g_autofree char *name = repository_name(r, TOPICS_FILE);
+    if (g_hash_table_contains(r->links, TOPICS_FILE))
+        return g_strdup_printf("%s: line %zu" THROUGH_A_LINK, name, line);
+    return g_strdup_printf("topic %s (%s: line %zu)", topic, name, line);
+}
+
 GHashTable *repository_parse_topics(const struct repository *r, struct complaints *c)
 {
     GHashTable *definitions = definitions_new();
-    g_autofree char *name = repository_name(r, TOPICS_FILE), *why = NULL;
+    g_autofree char *name = repository_subject(r, TOPICS_FILE), *why = NULL;
     g_autoptr(Bytes) text = r->has_topics ? read_text(r, TOPICS_FILE, c) : NULL;
     g_autoptr(GHashTable) deletions = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     g_autoptr(GArray) topics = text ? topics_parse(text->data, deletions, &why) : NULL;
@@ -83,7 +92,7 @@ GHashTable *repository_parse_topics(const struct repository *r, struct complaint
             line += text->data[offset] == '\n';
         if (key->depth == TOPIC_DEPTH)
             add_topic(definitions, &g_array_index(topics, struct create_topic, next++), deletions,
-                    g_strdup_printf("topic %s (%s: line %zu)", key->name, name, line), c);
+                    topic_origin(r, key->name, line), c);
     }
     return definitions;
 }
@@ -219,8 +228,8 @@ static void check_deletion(const struct definition *d, struct mirror *tree, stru
         complain(c, d->origin, "this is an internal topic of Kafka, which --apply does not delete");
     else if (t && !t->topic_id[0])
         complain(c, d->origin, "the cluster has no topic ids, which \"delete\" needs. Delete the topic in a mount");
-    else if (t && !is_id)
-        complain(c, d->origin, "to delete this topic, write its id: \"delete\":\"%s\"", t->topic_id);
+    else if (t && !is_id) /* The id is the cluster's. Without a subject, THROUGH_A_LINK does not hide it. */
+        complain(c, NULL, "%s: to delete this topic, write its id: \"delete\":\"%s\"", d->origin, t->topic_id);
     else if (!is_id)
         complain(c, d->origin, "\"delete\" needs the topic's id, but the cluster shows no such topic");
 }
@@ -238,7 +247,7 @@ GHashTable *repository_parse(const struct repository *r, struct mirror *tree, st
         if (!text)
             continue;
         const struct parsing p = {&dialect, definitions_add(definitions, path), text, c};
-        p.definition->origin = g_steal_pointer(&name);
+        p.definition->origin = repository_subject(r, file);
         if (p.definition->type == DEFINES_ACLS)
             parse_acls(&p);
         else

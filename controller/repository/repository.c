@@ -17,12 +17,25 @@ char *repository_name(const struct repository *r, const char *file)
     return strcmp(r->directory, ".") == 0 ? g_strdup(file) : g_build_filename(r->directory, file, NULL);
 }
 
-/* Only ENOENT for the name itself proves absence. A broken link must not look like a removal. */
-static bool exists(const struct repository *r, const char *file)
+char *repository_subject(const struct repository *r, const char *file)
+{
+    g_autofree char *name = repository_name(r, file), *part = g_strdup(file);
+    for (char *slash; !g_hash_table_contains(r->links, part) && (slash = strrchr(part, '/'));)
+        *slash = '\0';
+    return g_strconcat(name, g_hash_table_contains(r->links, part) ? THROUGH_A_LINK : "", NULL);
+}
+
+/* Returns whether the file exists, and adds it to `r->links` if it is a link. Only ENOENT for the name itself proves
+ * absence. A broken link must not look like a removal. */
+static bool look_up(struct repository *r, const char *file)
 {
     g_autofree char *name = repository_name(r, file);
     struct stat st;
-    return lstat(name, &st) == 0 || errno != ENOENT;
+    if (lstat(name, &st) != 0)
+        return errno != ENOENT;
+    if (S_ISLNK(st.st_mode))
+        g_hash_table_add(r->links, g_strdup(file));
+    return true;
 }
 
 /* Complains unless the file is a regular one, because reading a pipe or a device might never end. */
@@ -66,6 +79,7 @@ static void list_files(struct repository *r, const char *directory, int depth, s
     for (int i = 0; i < n; i++) {
         g_autofree char *file = g_build_filename(directory, entries[i]->d_name, NULL),
                         *child = repository_name(r, file);
+        look_up(r, file);
         if (depth < MAX_DEPTH && g_file_test(child, G_FILE_TEST_IS_DIR))
             list_files(r, file, depth + 1, c);
         else
@@ -78,13 +92,14 @@ static void list_files(struct repository *r, const char *directory, int depth, s
 void repository_open(struct repository *r, const char *directory, struct complaints *c)
 {
     *r = (struct repository){.directory = directory, .files = g_ptr_array_new_with_free_func(g_free)};
+    r->links = text_set_new();
     g_autofree char *ignore_file = repository_name(r, IGNORE_FILE), *patterns = NULL, *why = NULL;
-    if (exists(r, IGNORE_FILE) && check_regular_file(ignore_file, c) &&
+    if (look_up(r, IGNORE_FILE) && check_regular_file(ignore_file, c) &&
             input_read_text(ignore_file, INPUT_MAX_SETTINGS, &patterns, &why) != 0)
         complain(c, NULL, "%s", why);
     r->ignored = ignored_paths_parse(ignore_file, patterns ? patterns : "", c);
-    r->has_topics = exists(r, TOPICS_FILE);
-    r->has_access = exists(r, ACCESS_DIRECTORY);
+    r->has_topics = look_up(r, TOPICS_FILE);
+    r->has_access = look_up(r, ACCESS_DIRECTORY);
     if (r->has_access)
         list_files(r, ACCESS_DIRECTORY, 1, c);
     g_ptr_array_sort(r->files, text_compare);
@@ -94,4 +109,5 @@ void repository_clear(struct repository *r)
 {
     g_clear_pointer(&r->ignored, g_ptr_array_unref);
     g_clear_pointer(&r->files, g_ptr_array_unref);
+    g_clear_pointer(&r->links, g_hash_table_unref);
 }

@@ -20,6 +20,7 @@ struct repository {
     bool has_topics, has_access;
     GPtrArray *ignored; /* The patterns (char *) from .kafkafsignore. */
     GPtrArray *files;   /* These are the sorted names (char *) below access/, relative to the directory. */
+    GHashTable *links;  /* This is the set of all files and directories that are symbolic links, named like `files`. */
 };
 
 /* Lists the files, and reads the patterns of IGNORE_FILE. A directory that does not exist counts as empty. */
@@ -29,3 +30,6 @@ void repository_clear(struct repository *r);
 struct bytes *repository_read(const struct repository *r, const char *file, struct complaints *c);
 /* Returns the file's path including the directory, for opening it and for messages. The caller frees it. */
 char *repository_name(const struct repository *r, const char *file);
+/* Returns the subject for complaints about the file's content, which the caller frees. It ends with THROUGH_A_LINK if
+ * the file, or one of its parents below the directory, is a symbolic link. */
+char *repository_subject(const struct repository *r, const char *file);
