@@ -132,9 +132,10 @@ static void check_absence(const struct comparison_scope *s, GHashTable *missing,
         return;
     /* Do not ask by name if this cluster is known to create the topics that a request names. */
     if (client_names_no_topics(q.readers->config.client)) {
+        const char *origin = g_hash_table_lookup(missing, names->pdata[0]);
         if (s->saves && check_topic_access(&q) == TOPICS_MAY_BE_HIDDEN)
-            complain(
-                    c, NULL, "it is unknown whether topic %s still exists: %s", (char *)names->pdata[0], q.failure.why);
+            complain(c, g_str_has_suffix(origin, THROUGH_A_LINK) ? origin : NULL,
+                    "it is unknown whether topic %s still exists: %s", (char *)names->pdata[0], q.failure.why);
         return;
     }
     Request *r = metadata_request();
