@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -14,6 +15,8 @@
 /* A file is written under this name and then renamed. No quota or ACL has such a name, so a file that a crash leaves
  * behind is never applied. */
 #define TEMPORARY_FILE ".git-kafkafs-save"
+/* Linux follows at most this many links in one path. */
+enum { MAX_LINKS = 40 };
 
 static char *acls_text(const GArray *acls)
 {
@@ -64,13 +67,66 @@ static void add_removals(struct mirror *tree, const struct repository *r, GHashT
     }
 }
 
-static gboolean is_unchanged(void *file, void *text, void *repository)
+static bool is_unchanged(const struct repository *r, const char *file, const char *text)
 {
     __attribute__((cleanup(complaints_clear))) struct complaints ignored = {0};
-    g_autoptr(Bytes) old = text ? repository_read(repository, file, &ignored) : NULL;
+    g_autoptr(Bytes) old = text ? repository_read(r, file, &ignored) : NULL;
     if (old && g_str_has_suffix(file, "/" KEEP_FILE)) /* The content of .gitkeep does not matter. */
         return true;
     return old && old->len == strlen(text) && strcmp(old->data, text) == 0;
+}
+
+/* These sets have absolute paths without links. */
+struct changed_paths {
+    GHashTable *files;       /* The save writes or removes these. */
+    GHashTable *directories; /* These have such a file below them. */
+};
+
+/* Follows `path` from `directory` as the kernel does, and returns where it leads, which need not exist. Returns NULL if
+ * the save changes a file on the way, or may remove a directory that the path enters and leaves again. */
+static char *follow_path(const struct changed_paths *changed, const char *directory, const char *path, int *links_left)
+{
+    g_auto(GStrv) names = g_strsplit(path, "/", -1);
+    char *reached = g_strdup(g_path_is_absolute(path) ? "/" : directory);
+    bool has_entered = false;
+    for (char **name = names; reached && *name; name++) {
+        g_autofree char *parent = g_steal_pointer(&reached), *next = g_canonicalize_filename(*name, parent);
+        g_autofree char *target = g_file_read_link(next, NULL);
+        bool leaves = strcmp(*name, "..") == 0;
+        if (g_hash_table_contains(changed->files, next) ||
+                (leaves && has_entered && g_hash_table_contains(changed->directories, parent)))
+            break;
+        has_entered |= !leaves && strcmp(next, parent) != 0;
+        reached = target && (*links_left)-- > 0 ? follow_path(changed, parent, target, links_left) : g_strdup(next);
+    }
+    return reached;
+}
+
+/* Adds the links whose content would change with the files in `changes`, so that they are replaced by their text in
+ * `files`. Complains of such a link if it has no text, as with a link to a directory. */
+static void add_affected_links(const struct repository *r, GHashTable *files, GHashTable *changes, struct complaints *c)
+{
+    g_autoptr(GHashTable) changed_files = text_set_new(), directories = text_set_new();
+    g_autoptr(GPtrArray) names = text_sorted_keys(changes), links = text_sorted_keys(r->links);
+    g_autofree char *top = realpath(r->directory, NULL);
+    for (guint i = 0; top && i < names->len; i++) {
+        g_autofree char *path = g_build_filename(top, names->pdata[i], NULL);
+        g_hash_table_add(changed_files, g_strdup(path));
+        for (char *slash; (slash = strrchr(path, '/')) > path + strlen(top); *slash = '\0')
+            g_hash_table_add(directories, g_strndup(path, (size_t)(slash - path)));
+    }
+    for (guint i = 0; top && i < links->len; i++) {
+        const char *link = links->pdata[i];
+        int links_left = MAX_LINKS;
+        g_autofree char *name = repository_name(r, link);
+        g_autofree char *end = follow_path(&(struct changed_paths){changed_files, directories}, top, link, &links_left);
+        if (end && !g_hash_table_contains(directories, end))
+            continue;
+        if (g_hash_table_contains(files, link))
+            g_hash_table_insert(changes, g_strdup(link), g_hash_table_lookup(files, link));
+        else
+            complain(c, name, "--save would change what this link leads to. Replace the link with a copy");
+    }
 }
 
 /* Complains of anything in the path of `file` that would stop the save halfway. A file in the place of a parent
@@ -187,6 +243,13 @@ void repository_save(const struct admin *a, const struct repository *r, struct c
         return;
     g_autoptr(GHashTable) files = render_files(&a->dialect, current);
     add_removals(a->mirror, r, files, c);
-    g_hash_table_foreach_remove(files, is_unchanged, (void *)r);
-    change_files(r, files, c);
+    g_autoptr(GHashTable) changes = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    GHashTableIter it;
+    gpointer file, text;
+    g_hash_table_iter_init(&it, files);
+    while (g_hash_table_iter_next(&it, &file, &text))
+        if (!is_unchanged(r, file, text))
+            g_hash_table_insert(changes, g_strdup(file), text);
+    add_affected_links(r, files, changes, c);
+    change_files(r, changes, c);
 }
