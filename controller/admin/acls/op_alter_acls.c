@@ -466,7 +466,9 @@ static void check_for_requests(const struct admin *a, void *state, struct plan *
     const struct acl_update *u = state;
     g_autofree char *meant = u->before->len == 0 ? resource_meant_node(u->resource->name) : NULL;
     g_autofree char *file = meant ? mirror_offer_path(a->mirror, meant) : NULL;
-    if (file) /* Refuse instead of warning, because a Deny for the wrong resource would protect nothing. */
+    if (file && a->write->is_step) /* --save writes such a file if Kafka's name has the %, so --apply must take it. */
+        review_risk(a->write->review, "the %% counts as part of Kafka's name; if it is not, use %s", file);
+    else if (file) /* Refuse instead of warning, because a Deny for the wrong resource would protect nothing. */
         plan_refuse(plan, EPERM,
                 "this name is only partly percent-encoded: use %s, or kafka-acls.sh if the %% is part of the name",
                 file);
