@@ -119,6 +119,17 @@ static char *unescape(const char *name)
     return g_strconcat(g_str_has_prefix(name, "%25") ? "%" : ".", name + strlen("%25"), NULL);
 }
 
+bool definition_file_is_shortened(const char *file)
+{
+    g_auto(GStrv) names = g_strsplit(file, "/", -1);
+    for (char **name = names; *name; name++) {
+        g_autofree char *in_mount = unescape(*name);
+        if (name_is_shortened(in_mount))
+            return true;
+    }
+    return false;
+}
+
 static bool is_quota_or_acl(const char *path)
 {
     struct acl_resource resource;
@@ -149,6 +160,12 @@ char *definition_path_of(struct mirror *tree, const char *file, const char **ret
         g_string_append_printf(path, "/%s", node);
     }
     return is_quota_or_acl(path->str) ? g_strdup(path->str) : NULL;
+}
+
+bool definition_has_file(const char *path, const char *file)
+{
+    g_autofree char *own = path_valid(path) && is_quota_or_acl(path) ? definition_file(path) : NULL;
+    return g_strcmp0(own, file) == 0;
 }
 
 GPtrArray *definition_parents(void)

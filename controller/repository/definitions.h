@@ -11,6 +11,7 @@
 #define TOPICS_FILE "topics.json"
 #define ACCESS_DIRECTORY "access"
 #define KEEP_FILE ".gitkeep"
+#define PATH_FIELD "path"
 
 enum definition_type { DEFINES_TOPIC, DEFINES_QUOTA, DEFINES_ACLS };
 
@@ -38,5 +39,9 @@ char *definition_file(const char *path);
 /* Returns the path of the quota or ACL resource that a file stands for, or NULL with a reason. If the name was
  * shortened to fit into a file name, the full name is looked up in `tree`. */
 char *definition_path_of(struct mirror *tree, const char *file, const char **ret_why);
+/* Returns whether a name in the file's path is shortened. --save then writes the full path into PATH_FIELD. */
+bool definition_file_is_shortened(const char *file);
+/* Returns whether `path` is that of a quota or an ACL resource, and `file` is its file. */
+bool definition_has_file(const char *path, const char *file);
 /* Returns the paths (char *) of the directories that hold all quotas and ACLs. */
 GPtrArray *definition_parents(void);

@@ -158,7 +158,9 @@ static void parse_acls(const struct parsing *p)
     } else if (!doc || !check_acl(p->dialect, doc, &why)) {
         reject(p, doc, doc, why);
     } else {
-        warn_of_other_fields(p, doc, (const char *[]){"version", "acls", NULL});
+        g_autofree char *file = definition_file(p->definition->path);
+        const char *path_field = definition_file_is_shortened(file) ? PATH_FIELD : NULL;
+        warn_of_other_fields(p, doc, (const char *[]){"version", "acls", path_field, NULL});
         definition_set_acls(p->definition, g_steal_pointer(&acls));
     }
 }
@@ -234,6 +236,16 @@ static void check_deletion(const struct definition *d, struct mirror *tree, stru
         complain(c, d->origin, "\"delete\" needs the topic's id, but the cluster shows no such topic");
 }
 
+/* Returns the full path that a file with a shortened name has in PATH_FIELD, or NULL if that does not fit the name. */
+static char *read_full_path(const struct repository *r, const char *file)
+{
+    __attribute__((cleanup(complaints_clear))) struct complaints ignored = {0};
+    g_autoptr(Bytes) text = read_text(r, file, &ignored);
+    g_autoptr(cJSON) doc = text ? json_parse_with_last_comma_and_nul(text->data, text->len, NULL) : NULL;
+    const char *path = string_field(doc, PATH_FIELD);
+    return path && definition_has_file(path, file) ? g_strdup(path) : NULL;
+}
+
 GHashTable *repository_parse(const struct repository *r, struct mirror *tree, struct complaints *c)
 {
     const struct dialect dialect = dialect_of(tree);
@@ -241,6 +253,8 @@ GHashTable *repository_parse(const struct repository *r, struct mirror *tree, st
     for (guint i = 0; i < r->files->len; i++) {
         const char *file = r->files->pdata[i], *why;
         g_autofree char *name = repository_name(r, file), *path = definition_path_of(tree, file, &why);
+        if (!path && definition_file_is_shortened(file))
+            path = read_full_path(r, file);
         g_autoptr(Bytes) text = path ? read_text(r, file, c) : NULL;
         if (!path)
             complain(c, name, "%s", why);

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include "controller/kafka/json.h"
 #include "controller/repository/parse.h"
 #include "fs/base/text.h"
 #include "fs/tree/file_name.h"
@@ -34,6 +35,20 @@ static char *quota_text(GHashTable *config)
     return g_strconcat(document->data, "\n", NULL);
 }
 
+/* Adds the file of a quota or an ACL resource. Another cluster cannot know what a shortened name stands for, so the
+ * text of such a file begins with the full path. */
+static void add_access_file(GHashTable *files, const struct definition *d)
+{
+    char *file = definition_file(d->path);
+    g_autofree char *object = d->acls ? acls_text(d->acls) : quota_text(d->config);
+    GString *text = g_string_new("{");
+    if (definition_file_is_shortened(file)) {
+        json_append_string(g_string_append(text, "\"" PATH_FIELD "\":"), d->path);
+        g_string_append(text, ",\n");
+    }
+    g_hash_table_insert(files, file, g_string_free(g_string_append(text, object + 1), FALSE));
+}
+
 /* Returns a table from each file to its text. */
 static GHashTable *render_files(const struct dialect *dialect, GHashTable *definitions)
 {
@@ -45,7 +60,7 @@ static GHashTable *render_files(const struct dialect *dialect, GHashTable *defin
         if (d->type == DEFINES_TOPIC)
             topic_definition_append(topics, dialect, path_name(d->path), &d->counts, d->config);
         else
-            g_hash_table_insert(files, definition_file(d->path), d->acls ? acls_text(d->acls) : quota_text(d->config));
+            add_access_file(files, d);
     }
     g_hash_table_insert(files, g_strdup(TOPICS_FILE), g_string_free(g_string_append(topics, TOPICS_END), FALSE));
     g_hash_table_insert(files, g_strdup(ACCESS_DIRECTORY "/" KEEP_FILE), g_strdup(""));
@@ -60,7 +75,7 @@ static void add_removals(struct mirror *tree, const struct repository *r, GHashT
         if (g_hash_table_contains(files, file))
             continue;
         g_autofree char *path = definition_path_of(tree, file, &why), *name = repository_name(r, file);
-        if (path || name_is_shortened(path_name(file)) || strcmp(path_name(file), TEMPORARY_FILE) == 0)
+        if (path || definition_file_is_shortened(file) || strcmp(path_name(file), TEMPORARY_FILE) == 0)
             g_hash_table_insert(files, g_strdup(file), NULL);
         else
             complaints_warn(c, name, "--diff will refuse it: %s", why);
