@@ -244,6 +244,25 @@ static void change_files(const struct repository *r, GHashTable *files, struct c
     }
 }
 
+/* Drops the overrides that Kafka lists without a value, as Kafka 4 does with the keys that it has removed. No cluster
+ * would accept their placeholder. */
+static void drop_hidden_overrides(GHashTable *definitions, struct complaints *c)
+{
+    g_autoptr(GPtrArray) paths = text_sorted_keys(definitions);
+    for (guint i = 0; i < paths->len; i++) {
+        const struct definition *d = g_hash_table_lookup(definitions, paths->pdata[i]);
+        g_autoptr(GPtrArray) keys = d->type == DEFINES_TOPIC ? text_sorted_keys(d->config) : NULL;
+        for (guint k = 0; keys && k < keys->len; k++) {
+            if (strcmp(g_hash_table_lookup(d->config, keys->pdata[k]), HIDDEN_VALUE) != 0)
+                continue;
+            complaints_warn(c, d->label,
+                    "Kafka lists %s without a value, so it is left out. --diff will offer to remove it",
+                    text_clip(keys->pdata[k]));
+            g_hash_table_remove(d->config, keys->pdata[k]);
+        }
+    }
+}
+
 void repository_save(const struct admin *a, const struct repository *r, struct complaints *c)
 {
     __attribute__((cleanup(complaints_clear))) struct complaints of_old_file = {0};
@@ -256,6 +275,7 @@ void repository_save(const struct admin *a, const struct repository *r, struct c
     }
     if (c->errors > 0)
         return;
+    drop_hidden_overrides(current, c);
     g_autoptr(GHashTable) files = render_files(&a->dialect, current);
     add_removals(a->mirror, r, files, c);
     g_autoptr(GHashTable) changes = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);

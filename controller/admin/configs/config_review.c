@@ -360,6 +360,8 @@ static void describe_keys(const struct judgement *j)
     for (guint i = 0; i < j->changed->len; i++) {
         const char *key = j->changed->pdata[i];
         const char *old = g_hash_table_lookup(j->update->before, key), *value = g_hash_table_lookup(j->after, key);
+        if (j->admin->write->is_step && old && dialect_hides(&e->dialect, old))
+            review_risk(r, "Kafka does not show the value of %s, so no undo can restore it", text_clip(key));
         if (!protected_is_secret(e, key))
             describe_change(j, key, old, value);
         else if (!old)
