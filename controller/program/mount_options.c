@@ -4,6 +4,7 @@
 #include <grp.h>
 #include <pwd.h>
 #include <string.h>
+#include "fs/base/encoding.h"
 #include "fs/base/explain.h"
 #include "fs/tree/path.h"
 
@@ -104,9 +105,12 @@ static bool set_listener(struct options *o, const char *value)
     return set_text(&o->listener, value);
 }
 
+/* The id often comes from a file. On Windows that can have a byte order mark, and a carriage return that $(cat) keeps.
+ */
 static bool set_cluster_id(struct options *o, const char *value)
 {
-    return set_text(&o->cluster_id, value);
+    g_autofree char *id = g_strdup(value + encoding_mark(value, strlen(value)));
+    return set_text(&o->cluster_id, g_strstrip(id));
 }
 
 static bool set_chroot(struct options *o, const char *value)
