@@ -1,4 +1,5 @@
 #include <errno.h>
+#include <math.h>
 #include <stdarg.h>
 #include <string.h>
 #include "controller/config/throttle.h"
@@ -106,6 +107,12 @@ static int parse_number(const struct config_def *def, const char *text, char **r
     }
     *ret = g_strdup_printf("%" G_GINT64_FORMAT, n);
     return 0;
+}
+
+double config_value_round_quota(double rate)
+{
+    const double epsilon = 1e-6, whole = trunc(rate + epsilon);
+    return whole > 0 && fabs(whole - rate) <= epsilon ? whole : rate;
 }
 
 static int parse_real(const struct config_def *def, const char *text, char **ret, char **ret_why)

@@ -2,6 +2,7 @@
 #include <string.h>
 #include "controller/config/definition.h"
 #include "controller/config/node_name.h"
+#include "controller/config/value.h"
 #include "controller/kafka/znodes.h"
 #include "controller/kafka/json.h"
 #include "controller/kraft/record_json.h"
@@ -64,6 +65,8 @@ static char *quota_text(const char *key, double value)
 {
     const struct config_def *def = config_def_find(&config_table_quota_user, key);
     GString *text = g_string_new(NULL);
+    if (def ? def->type == TYPE_LONG : config_def_find(&config_table_quota_ip, key) != NULL)
+        value = config_value_round_quota(value);
     if (def && def->type == TYPE_LONG && value >= 1e15) /* without an exponent, so that it can be written back */
         g_string_printf(text, "%" G_GINT64_FORMAT, value >= 0x1p63 ? G_MAXINT64 : (gint64)value);
     else

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <math.h>
 #include <string.h>
+#include "controller/config/value.h"
 #include "controller/kafka/lookup.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
@@ -89,11 +90,11 @@ static bool is_whole_quota(const struct config_entity *e, const char *key)
 
 void config_forms_read_rate(const struct config_entity *e, const char *key, char **value)
 {
-    /* Without an exponent, the only fraction is .0, because 1.000 can mean a thousand. */
-    static const char form[] = "^(\\d+\\.0|\\d(\\.\\d+)?[eE]\\+?\\d\\d?)\\z";
+    /* Without an exponent, a fraction is .0 or has at least six digits, because 1.000 can mean a thousand. */
+    static const char form[] = "^(\\d+\\.(0|\\d{6,})|\\d(\\.\\d+)?[eE]\\+?\\d\\d?)\\z";
     if (!is_whole_quota(e, key) || !g_regex_match_simple(form, *value, G_REGEX_RAW, 0))
         return;
-    double rate = g_ascii_strtod(*value, NULL);
+    double rate = config_value_round_quota(g_ascii_strtod(*value, NULL));
     g_autofree char *digits = g_strdup_printf("%.0f", rate);
     if (rate != trunc(rate) || config_entity_parse_value(e, key, digits, NULL, NULL) != 0)
         return;
@@ -104,5 +105,6 @@ void config_forms_read_rate(const struct config_entity *e, const char *key, char
 bool config_forms_may_begin_rate(const struct config_entity *e, const char *key, const char *text)
 {
     return is_whole_quota(e, key) &&
-           g_regex_match_simple("^(\\d+\\.|\\d(\\.\\d+)?([eE]\\+?\\d?)?)\\z", text, G_REGEX_RAW, 0);
+           g_regex_match_simple(
+                   "^(\\d+\\.(0*|9*|0{5}\\d+|9{6}\\d+)|\\d(\\.\\d+)?([eE]\\+?\\d?)?)\\z", text, G_REGEX_RAW, 0);
 }

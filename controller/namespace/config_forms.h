@@ -6,7 +6,8 @@
  * value, such as a second setting on the line. The reason never quotes the value. */
 int config_forms_read(const struct config_entity *e, const char *key, char *value, char **ret_why);
 /* Kafka's tools print a whole quota as a double, such as 1024.0 or 1.048576E7, but brokers read only digits from a
- * znode. Replaces such a `*value` with its digits. Any other value stays, also a fraction or one that is too large. */
+ * znode. Replaces such a `*value` with its digits. The same goes for a rate such as 1024.0000001, which Kafka
+ * counts as whole. Any other value stays, also another fraction or one that is too large. */
 void config_forms_read_rate(const struct config_entity *e, const char *key, char **value);
 /* Returns whether the text can be the beginning of such a value. */
 bool config_forms_may_begin_rate(const struct config_entity *e, const char *key, const char *text);
