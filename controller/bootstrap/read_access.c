@@ -37,8 +37,12 @@ static void add_quotas(struct reader *r, struct image *image, const struct Descr
         WIRE_FOREACH (v, entry->Values) {
             record->Key = v->Key;
             record->Value = v->Value;
-            if (apply_client_quota(image, record, (struct stamp){0}))
-                omission_note(r, OMITTED_QUOTAS, EOPNOTSUPP, "their entity type is unknown to kafkafs");
+            if (!apply_client_quota(image, record, (struct stamp){0}))
+                continue;
+            g_autoptr(GString) why = g_string_new("their entity type is unknown to kafkafs:");
+            WIRE_FOREACH (e, entry->Entity)
+                g_string_append_printf(why, " %s", e->EntityType);
+            omission_note(r, OMITTED_QUOTAS, EOPNOTSUPP, why->str);
         }
     }
 }
