@@ -156,7 +156,10 @@ static void check_result(struct run *r)
         const struct difference *d = now.differences->pdata[i];
         if (d->kind != KIND_MANUAL)
             complain(r->complaints, d->subject->label,
-                    "this still differs: another client has changed it, or the cluster ignores or hides the value");
+                    "this still differs: another client has changed it, or the cluster ignores or hides the value%s",
+                    d->subject->type == DEFINES_TOPIC
+                            ? ". If the service sets a key by itself, add that key and its value to " TOPICS_FILE
+                            : "");
     }
     for (guint i = 0; !failure && i < r->changes->deletions->len; i++) {
         const struct definition *deleted = ((struct topic_deletion *)r->changes->deletions->pdata[i])->difference->old;

@@ -71,7 +71,10 @@ static void complain_if_needed(const struct comparison_scope *s, const struct om
     const char *advice = topic ? advice_for_topic(s, o->err) : IGNORE_IT;
     if (is_needed)
         complain(c, o->subject + 1, "cannot be read: %s%s", o->why, o->err == ETIMEDOUT ? "" : advice);
-    else if (strcmp(o->subject, OMITTED_ACLS) == 0 || strcmp(o->subject, OMITTED_QUOTAS) == 0)
+    else if (strcmp(o->subject, OMITTED_QUOTAS) == 0)
+        complain(c, NULL, "%s cannot be read: %s. To leave all quotas to others, list config in " IGNORE_FILE,
+                o->subject, o->why);
+    else if (strcmp(o->subject, OMITTED_ACLS) == 0)
         complain(c, NULL, "%s cannot be read: %s", o->subject, o->why);
     else if (o->err == ETIMEDOUT && g_strv_contains(of_freshness, o->subject))
         complain(c, NULL, "the broker may lack the latest changes, because the controller cannot confirm them: %s",
