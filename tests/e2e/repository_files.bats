@@ -72,6 +72,176 @@ listing() { find "$R" -type f -printf '%P\n' | LC_ALL=C sort | paste -sd' '; }
     done
 }
 
+@test "no message quotes a file that is reached through a link" {
+    local file link text status entry='"principal":"User:a","permissionType":"Deny","host":"*"'
+    cp -r "$R" good
+    ln -s "$R" linked
+    while IFS='|' read -r status file link text; do
+        echo "$file $link $text"
+        put "$R/$file" "$text"
+        R=linked run "-$status" review
+        says made-up
+        mv "$R/$link" secret
+        ln -s "$W/secret" "$R/$link"
+        run "-$status" review
+        says "$R/$file*through a link): "
+        [[ $output$(<changes) != *made-up* ]]
+        rm -r "$R" secret
+        cp -r good "$R"
+    done <<END
+2|access/config/clients/c|access/config/clients/c|made-up
+2|access/config/clients/c|access/config/clients|made-up=1
+2|access/config/clients/c|access|producer_byte_rate=made-up
+2|access/config/users/u/.data|access/config/users/u|{"config":{"made-up":"1"}}
+2|access/config/ips/10.0.0.1|access/config|"made-up"
+2|access/kafka-acl/Topic/t|access/kafka-acl/Topic/t|{"version":1,"acls":[{$entry,"operation":"made-up"}]}
+0|access/kafka-acl/Topic/t|access/kafka-acl|{"version":1,"acls":[],"made-up":1}
+2|topics.json|topics.json|{"made-up":1,"topics":{}}
+2|topics.json|topics.json|{"topics":{"made-up":{}}}
+2|topics.json|topics.json|{"topics":{"made-up":{"delete":true}}}
+2|topics.json|topics.json|{"topics":{"orders":{"config":{"flush.ms":"made-up"}}}}
+END
+}
+
+@test "behind a link, every command still gives the line and the cluster's own facts" {
+    ln -sf "$W/secret" "$R/topics.json"
+    put ./secret '{"topics":{"orders":{"delete":true}}}'
+    run -2 review
+    says "topics.json: line 1 (through a link): *\"delete\":\"$(field "$H/brokers/topics/orders/.data" .topic_id)\""
+    put ./secret '{"topics":{},\n"made-up":1}'
+    run -2 apply
+    says 'topics.json (through a link): line 2: \[hidden]. A link'
+    start_proxy
+    acl "$H/kafka-acl/Topic/hr" Deny:eve
+    echo hr 29 >"$P/hide.Metadata"
+    run -2 save
+    says 'line 2: \[hidden]*may name hidden topics'
+    put ./secret 'made-up token\nmade-up'
+    ln -sf "$W/secret" "$R/.kafkafsignore"
+    run -2 save
+    says 'line 1: a pattern cannot*line 2: this pattern'
+    [[ $output != *made-up* ]]
+}
+
+@test "--save replaces the links whose targets it changes, and keeps the others" {
+    local name t=$ACLS/Topic
+    for name in absolute around chain direct gone hard of_gone outside same stays through; do
+        acl "$H/kafka-acl/Topic/$name" Allow:anna Deny:eve
+    done
+    acl "$H/kafka-acl/Group/gone" Allow:anna
+    save
+    ln -sf orders "$t/direct"
+    ln -sf direct "$t/chain"
+    ln -sf "$W/$t/orders" "$t/absolute"
+    ln -s "$t/orders" back
+    ln -sf "$W/back" "$t/outside"
+    ln -s "$t" topics
+    ln -sf "$W/topics/orders" "$t/around"
+    ln -f "$t/orders" "$t/hard"
+    ln -sf gone "$t/of_gone"
+    ln -sf ../Group/../Topic/same "$t/through"
+    ln -sf ../Topic/same "$t/stays"
+    review
+    ln -s new "$t/dangling"
+    ln -s loop "$t/loop"
+    acl "$H/kafka-acl/Topic/orders" Allow:anna Allow:bert Deny:eve
+    acl "$H/kafka-acl/Topic/new" Allow:anna
+    rm "$H"/kafka-acl/{Group,Topic}/gone
+    ln -s "$R" linked
+    R=linked save
+    review
+    is "$(find "$R" -type l)" "$t/stays"
+}
+
+@test "--save changes nothing if it would change what a linked directory has" {
+    local prefixed=$R/access/kafka-acl-extended/prefixed
+    refuses() {
+        cp -a "$R" before
+        run -2 save
+        says "$1"
+        diff -r --no-dereference before "$R"
+        rm -r before
+    }
+    acl "$H/kafka-acl-extended/prefixed/Topic/orders" Allow:anna Deny:eve
+    mkdir -p "$prefixed"
+    ln -s ../../kafka-acl/Topic "$prefixed"
+    acl "$H/kafka-acl/Group/g" Allow:anna
+    save
+    review
+    acl "$H/kafka-acl/Topic/new" Allow:anna
+    refuses 'prefixed/Topic: --save would change what this link leads to'
+
+    rm "$prefixed/Topic"
+    mkdir "$R/shared"
+    ln -s ../../../shared "$prefixed/Topic"
+    ln -s ../access/kafka-acl/Topic/orders "$R/shared"
+    save
+    acl "$H/kafka-acl/Topic/orders" Allow:bert
+    refuses 'prefixed/Topic is a link'
+
+    rm "$prefixed/Topic"
+    ln -s ../../kafka-acl/TransactionalId "$prefixed"
+    acl "$H/kafka-acl/TransactionalId/t" Allow:anna
+    refuses 'prefixed/TransactionalId: --save would change'
+}
+
+@test "an override without a value is left out, and its removal is risky" {
+    echo flush.ms=9 >>"$H/config/topics/orders"
+    start_proxy
+    echo flush.ms >"$P/withhold.DescribeConfigs"
+    edit '.orders.config["flush.ms"] = "[hidden]"'
+    review
+    edit '.orders.config["segment.ms"] = 900000'
+    run -1 review
+    is "$(kinds)" 'change brokers/topics/orders'
+    apply
+    run -0 save
+    says 'warning: brokers/topics/orders: Kafka lists flush.ms without a value'
+    is "$(field "$R/topics.json" '.topics.orders.config | keys')" retention.ms,segment.ms
+    run -1 review
+    is "$(kinds)" 'risky brokers/topics/orders'
+    apply
+    review
+}
+
+@test "a rate that Kafka counts as whole is saved and restored as that number" {
+    start_proxy
+    echo '{"Value":1024.0000001}' >"$P/set.DescribeClientQuotas"
+    save
+    is "$(field "$QUOTAS/clients/app" .config.producer_byte_rate)" 1024
+    review
+    put "$QUOTAS/clients/app" '{"version":1,"config":{"producer_byte_rate":"1024.0000001"}}'
+    review
+    rm "$P/set.DescribeClientQuotas"
+    run -1 review
+    apply
+    is "$(field "$H/config/clients/app" .config.producer_byte_rate)" 1024
+    review
+}
+
+@test "the cluster id can come from a file that was written on Windows" {
+    local id
+    id=$(field "$H/cluster/id" .id)
+    review -o "cluster_id=$id"$'\r'
+    review -o cluster_id=$'\xef\xbb\xbf'"$id"$'\r'
+    run -2 review -o "cluster_id=${id}x"$'\r'
+    run -2 review -o cluster_id=$'\r'
+}
+
+@test "a quota of an entity type without a file is named, and can be ignored" {
+    start_proxy
+    echo '{"EntityType":"client-id-prefix"}' >"$P/set.DescribeClientQuotas"
+    run -2 save
+    says 'client-id-prefix*list config in .kafkafsignore'
+    echo config >"$R/.kafkafsignore"
+    save
+    edit '.new.partitions = 1 | .orders.config["flush.ms"] = 9'
+    acl "$ACLS/Topic/new" Allow:anna
+    run -1 review
+    apply
+    review
+}
+
 @test "bad input names its file and position, and changes nothing" {
     local file text why entry='"principal":"User:a","permissionType":"Deny","host":"*"'
     edit_everything

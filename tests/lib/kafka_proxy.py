@@ -23,6 +23,7 @@ DIR/requests logs the name of each request, and DIR/bytes.REQUEST its bytes. A f
     lost.REQUEST       the request is neither applied nor answered, and gets a line in DIR/losses
     stale.REQUEST      each response is given three more times
     applying.REQUEST   DescribeConfigs has an old effective value beside the synonyms
+    withhold.DescribeConfigs  holds a key, which is listed without a value
     set.REQUEST        a JSON object of values for the fields of these names
     add.REQUEST        a JSON object of fields that the response gains
     spoil.DescribeConfigs     holds HOW and topics. A request that names one gets: `own`, an error for it; `unknown`, that it
@@ -136,6 +137,9 @@ def distort(name, request, response):
     if fault('applying', name):
         for entry in (entry for result in response['Results'] for entry in result['Configs'] if entry['Synonyms']):
             entry['Value'] = '0'
+    if withheld := fault('withhold', name):
+        for entry in (entry for result in response['Results'] for entry in result['Configs'] if entry['Name'] == withheld.strip()):
+            entry.update(Value=None, IsSensitive=True, Synonyms=[])
     if seed := fault('garble', name):
         chance = random.Random(seed)
         response = rewrite(response, lambda key, value: garble(chance, key, value))

@@ -32,7 +32,11 @@ static void test_digits_are_stored(void **state)
             {CLIENT, "consumer_byte_rate", "9.0E18", "9000000000000000000"},
             {"/config/users/u", "producer_byte_rate", "1.0E7", "10000000"},
             {"/config/users/u/clients/c", "producer_byte_rate", "1.0E7", "10000000"},
-            {IP, "connection_creation_rate", "10.0", "10"}, {CLIENT, "request_percentage", "50.0", "50.0"}};
+            {CLIENT, "producer_byte_rate", "1024.0000001", "1024"},
+            {CLIENT, "producer_byte_rate", "1023.9999999", "1024"},
+            {CLIENT, "producer_byte_rate", "1.04857600000001E7", "10485760"},
+            {IP, "connection_creation_rate", "10.0000001", "10"}, {IP, "connection_creation_rate", "10.0", "10"},
+            {CLIENT, "request_percentage", "50.0", "50.0"}};
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
         g_autofree char *stored = append(cases[i][0], NULL, cases[i][1], cases[i][2]);
         assert_string_equal(stored, cases[i][3]);
@@ -59,7 +63,8 @@ static void assert_refused(const char *path, const char *key, const char *value)
 static void test_other_numbers_are_refused(void **state)
 {
     static const char *const values[] = {"1.5", "1.0485765E6", "1.0E-1", "1.000", "1024.", "1.0E", "NaN", "Infinity",
-            "0x1p10", "0x10", "1.0E7d", "1.0E19", "9.223372036854776E18", "1.0E400", "1,0E7"};
+            "0x1p10", "0x10", "1.0E7d", "1.0E19", "9.223372036854776E18", "1.0E400", "1,0E7", "1024.000002",
+            "1023.999998", "0.0000001"};
     for (size_t i = 0; i < G_N_ELEMENTS(values); i++)
         assert_refused(CLIENT, "producer_byte_rate", values[i]);
     assert_refused(IP, "connection_creation_rate", "3.0E9");
