@@ -200,6 +200,12 @@ static void parse_quota(const struct parsing *p, struct mirror *tree)
     g_autoptr(cJSON) doc = json_parse(p->text->data, p->text->len, NULL);
     g_autoptr(GArray) edits = config_edits_new();
     g_autofree char *why = NULL;
+    g_autofree char *as_saved = stored ? g_strconcat(stored->data, "\n", NULL) : NULL;
+    /* What Kafka has stored is valid, also with an address that the checks below refuse, such as [::1]. */
+    if (g_strcmp0(p->text->data, as_saved) == 0) {
+        definition_set_config(p->definition, config_pairs(stored));
+        return;
+    }
     if (config_entity_parse(p->dialect, path + strlen("/config/"), &e, &why) != 0)
         reject(p, NULL, NULL, why);
     else if (config_text_whole(

@@ -219,6 +219,14 @@ END
     review
 }
 
+@test "a quota of an address that only Kafka accepts is no difference after --save" {
+    start_proxy
+    echo '{"EntityType":"ip","EntityName":"[::1]","Key":"connection_creation_rate"}' >"$P/set.DescribeClientQuotas"
+    save
+    [ -s "$QUOTAS/ips/[::1]" ]
+    review
+}
+
 @test "the cluster id can come from a file that was written on Windows" {
     local id
     id=$(field "$H/cluster/id" .id)
