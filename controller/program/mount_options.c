@@ -105,8 +105,7 @@ static bool set_listener(struct options *o, const char *value)
     return set_text(&o->listener, value);
 }
 
-/* The id often comes from a file. On Windows that can have a byte order mark, and a carriage return that $(cat) keeps.
- */
+/* The id often comes from a file, which on Windows can have a byte order mark and a carriage return. */
 static bool set_cluster_id(struct options *o, const char *value)
 {
     g_autofree char *id = g_strdup(value + encoding_mark(value, strlen(value)));

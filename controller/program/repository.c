@@ -31,6 +31,7 @@ struct command_state {
     GPtrArray *expected;       /* the changes listed by --expect or approved at the terminal, or NULL */
     struct terminal *terminal; /* NULL unless --apply needs approval, and has a terminal to ask at */
     atomic_bool is_interrupted;
+    atomic_bool has_reported_signal;
     atomic_bool ends_by_itself; /* While this is set, a signal does not end the process at once. */
     char *undo_draft;           /* the path of the undo script so far, which stays if the process is killed */
     int64_t next_draft_ms;
@@ -87,15 +88,17 @@ static void on_signal(void *state)
     s->is_interrupted = true;
     if (s->ends_by_itself) {
         daemon_fail("interrupted by a signal; the current step ends first");
+        s->has_reported_signal = true;
         return;
     }
     daemon_fail("interrupted by a signal; nothing was changed");
     _exit(REPOSITORY_FAILED);
 }
 
+/* A signal ends the question only after its own message, so that the last line says that nothing was changed. */
 static bool is_withdrawn(void *state)
 {
-    return ((struct command_state *)state)->is_interrupted;
+    return ((struct command_state *)state)->has_reported_signal;
 }
 
 static void replace_draft(struct command_state *s, char *path)

@@ -63,12 +63,12 @@ void base_check_configs(const struct base *b, GHashTable *wanted, GHashTable *cu
         g_autoptr(GPtrArray) sorted = text_sorted_keys(now->config);
         g_autofree char *keys = text_list(sorted, MAX_KEYS);
         if (b->definitions && has_overrides(g_hash_table_lookup(b->definitions, d->path)))
-            complain(c, d->origin,
+            complain(c, now->label,
                     "the field \"config\" is gone, so the cluster would keep %s. To remove the "
                     "overrides, write \"config\":{}",
                     keys);
         else
-            complaints_warn(c, d->origin, "the entry has no \"config\", so the cluster keeps %s", keys);
+            complaints_warn(c, now->label, "the entry has no \"config\", so the cluster keeps %s", keys);
     }
 }
 

@@ -9,6 +9,7 @@
  * - differences.c compares the two sides, and order.c orders the changes of ACLs. Both are pure.
  * - preview.c checks the changes, and apply.c makes them. Both run the mount's admin operations as steps, which share
  *   one reading of the tree (write_begin_step() in admin/write.h).
+ * - deletions.c does both for the topics that are deleted, and base.c implements --base.
  * - expected.c compares the IDs of the changes with those of an earlier --diff. An ID is a digest of the old and the
  *   new definition. It leaves out what the preview has found (admin/confirm/review.h), which depends on the user.
  */

@@ -50,13 +50,14 @@ drifted() { kinds <(grep '^[^:]*: drift: ' changes | sort -k3); }
     commit
     echo flush.ms=5 >>"$H/config/topics/outside"
     edit 'del(.plain.config, .outside.config)'
+    mv "$R/topics.json" . && ln -s ../topics.json "$R"
     for command in based review apply; do
         run -0 $command
-        is "$output" 'kafkafs: warning: topic outside (repo/topics.json: line 10): the entry has no "config", so the cluster keeps flush.ms'
+        is "$output" 'kafkafs: warning: brokers/topics/outside: the entry has no "config", so the cluster keeps flush.ms'
     done
     edit 'del(.orders.config)'
     run -2 based
-    says 'topic orders*retention.ms*"config":{}'
+    says 'topics/orders*retention.ms*"config":{}'
     [ ! -s changes ]
     for half in topics.json access; do
         save
