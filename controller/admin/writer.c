@@ -209,11 +209,47 @@ void writer_judge_validation(
         report_failure(a, r, false, name, plan);
 }
 
+bool writer_skipped_validation(const struct admin *a, const Request *r, struct plan *plan)
+{
+    struct write_context *w = a->write;
+    if (r->question.err != ECANCELED)
+        return false;
+    g_autofree char *text = g_strconcat("Kafka has not validated the new topics or partitions, because ", r->why, NULL);
+    if (w->is_step && !w->has_skipped_validation)
+        journal_error(a->errors, 0, "/", "%s", text);
+    else if (w->review)
+        review_keep_warnings(w->review, text);
+    plan_warn(plan, "%s", text);
+    w->has_skipped_validation = true;
+    return true;
+}
+
+/* Only a new topic needs a check, because the operations have already compared new partitions with the tree. */
+void writer_check_skipped(const struct admin *a, const Request *r, size_t index, struct plan *plan)
+{
+    if (r->question.request != &CreateTopicsRequest_message)
+        return;
+    const struct CreateTopicsRequest_CreatableTopic *t = &((struct CreateTopicsRequest *)r->body)->Topics.items[index];
+    g_autoptr(GArray) running = lookup_brokers(a->mirror), down = brokers_down(a->write->query);
+    int brokers = (int)(running->len + down->len); /* KRaft also places replicas on fenced brokers. */
+    if (lookup_topic_is_taken(a->mirror, t->Name))
+        plan_refuse(plan, EEXIST, "topic %s already exists", t->Name);
+    else if (t->ReplicationFactor > brokers)
+        plan_refuse(plan, EINVAL, "topic %s cannot have %d replicas, because only %d broker%s known", t->Name,
+                t->ReplicationFactor, brokers, brokers == 1 ? " is" : "s are");
+}
+
 static void validate(const struct admin *a, int32_t broker, Request *r, size_t n, bool named, struct plan *plan)
 {
     const struct route route = writer_validation_route(a, broker);
     request_begin_call(r, &route);
-    if (!writer_end_validation(a, r, &route)) {
+    bool has_response = writer_end_validation(a, r, &route);
+    if (writer_skipped_validation(a, r, plan)) {
+        for (size_t i = 0; i < n && plan->type != PLAN_REFUSE; i++)
+            writer_check_skipped(a, r, i, plan);
+        return;
+    }
+    if (!has_response) {
         writer_refuse_unvalidated(a, r, plan);
         return;
     }

@@ -35,7 +35,8 @@ struct error_advice {
 void writer_results(
         const struct admin *a, Request *r, const GArray *results, const struct error_advice *advice, struct plan *plan);
 
-/* Sends a request that has ValidateOnly set, and refuses the plan unless the cluster accepts it. */
+/* Sends a request that has ValidateOnly set, and refuses the plan unless the cluster accepts it. If the cluster
+ * might ignore that flag, the write gets a warning instead. */
 void writer_validate(const struct admin *a, int32_t broker, Request *r, struct plan *plan);
 /* Like writer_validate(), for a request with `n` topics. A refusal names the topic. */
 void writer_validate_each(const struct admin *a, int32_t broker, Request *r, size_t n, struct plan *plan);
@@ -47,6 +48,12 @@ struct route writer_validation_route(const struct admin *a, int32_t broker);
 void writer_refuse_unvalidated(const struct admin *a, const Request *r, struct plan *plan);
 void writer_judge_validation(
         const struct admin *a, Request *r, const struct result *result, const char *name, struct plan *plan);
+
+/* Returns whether the client has not sent this validation, because the cluster might carry it out (client/peer.c). If
+ * so, it warns that Kafka has not validated the write. */
+bool writer_skipped_validation(const struct admin *a, const Request *r, struct plan *plan);
+/* Makes the checks that need no Kafka on the topic at `index` of such a request, and may refuse the plan. */
+void writer_check_skipped(const struct admin *a, const Request *r, size_t index, struct plan *plan);
 
 /* Returns whether CreateTopics may have refused this topic only because an earlier deletion is unfinished. In ZooKeeper
  * mode, a deleted topic leaves Metadata before its name is free, and no request shows when it is free. */

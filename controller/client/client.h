@@ -73,7 +73,8 @@ struct client_question {
     /* Called once, on the client's thread, or before client_ask() has returned. `response`: NULL with a positive errno
      * and one line. ETIMEDOUT: nobody answers there; EACCES: the login is refused; EOPNOTSUPP: it does not know the
      * request; EPROTO: what answers is no Kafka; EAGAIN: it is throttled for longer than CLIENT_THROTTLE_MS or a
-     * write's timeout; ETIME: the process's time limit has passed; ESHUTDOWN: client_stop(). */
+     * write's timeout; ETIME: the process's time limit has passed; ESHUTDOWN: client_stop(); ECANCELED: it is a
+     * validation that this cluster might carry out, so it was not sent. */
     void (*answer)(struct client_question *q, const void *response, int err, const char *why);
     /* Set by the caller: the request changes the cluster. It is never sent twice, and its response may take
      * CLIENT_WRITE_MS. Later requests on the same connection wait behind it. */

@@ -157,6 +157,18 @@ void greeting_begin(struct greeting *g)
     ask(g, &ApiVersionsRequest_message, VERSIONS_VERSION, &body);
 }
 
+/* Returns whether the cluster may have a KRaft node from before Kafka 3.3. Only KRaft offers DescribeQuorum, and 3.3
+ * added its version 1. A newer broker offers that version until it has connected to an old controller, but the
+ * metadata.version stays low until all controllers are upgraded. ApiVersions needs no permission. */
+static bool may_be_early_kraft(const struct greeting *g, const struct ApiVersionsResponse *r)
+{
+    enum { IBP_3_3_IV0 = 4 }; /* MetadataVersion.featureLevel() */
+    WIRE_FOREACH (feature, r->FinalizedFeatures)
+        if (strcmp(feature->Name, "metadata.version") == 0 && feature->MaxVersionLevel < IBP_3_3_IV0)
+            return true;
+    return greeting_version(g, &DescribeQuorumRequest_message, 0) == 0;
+}
+
 static int take_versions(struct greeting *g, const struct ApiVersionsResponse *r, char **ret_why)
 {
     if (!r || r->ErrorCode != KERR_NONE)
@@ -169,6 +181,7 @@ static int take_versions(struct greeting *g, const struct ApiVersionsResponse *r
             g->versions[v->ApiKey] =
                     (struct wire_versions){(int8_t)CLAMP(v->MinVersion, 0, 127), (int8_t)CLAMP(v->MaxVersion, -1, 127)};
     }
+    g->may_ignore_validate_only = may_be_early_kraft(g, r);
     if (g->security->mechanism)
         return ask_handshake(g, ret_why);
     greeting_ask_cluster(g);

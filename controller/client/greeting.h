@@ -27,9 +27,10 @@ struct greeting {
     int version;
     const void *body;
     /* results */
-    char *cluster_id; /* NULL: the broker does not tell it */
-    int64_t renew_ms; /* CLOCK_MONOTONIC: from then on the session is too near its end to use; 0: never */
-    bool uninformed;  /* the broker has no metadata yet */
+    char *cluster_id;              /* NULL: the broker does not tell it */
+    int64_t renew_ms;              /* CLOCK_MONOTONIC: from then on the session is too near its end to use; 0: never */
+    bool uninformed;               /* the broker has no metadata yet */
+    bool may_ignore_validate_only; /* the broker may forward to a KRaft controller from before Kafka 3.3 */
     struct node_check node;
     /* private */
     GArray *brokers; /* the ids (int32_t) in its Metadata; may be NULL */

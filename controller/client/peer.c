@@ -74,6 +74,17 @@ static void check_node(struct peer *p, int32_t node)
     peer_continue_greeting(p);
 }
 
+/* Early KRaft controllers carry out these two requests in spite of ValidateOnly (KAFKA-13324, KAFKA-13861). They do
+ * honour the flag for configs and quotas. */
+static bool validates_topics_or_partitions(const struct client_question *q)
+{
+    if (q->request == &CreateTopicsRequest_message)
+        return ((const struct CreateTopicsRequest *)q->body)->validateOnly;
+    if (q->request == &CreatePartitionsRequest_message)
+        return ((const struct CreatePartitionsRequest *)q->body)->ValidateOnly;
+    return false;
+}
+
 static void send_question(struct peer *p, struct client_question *q)
 {
     const char *cluster = p->greeting.cluster_id;
@@ -96,6 +107,8 @@ static void send_question(struct peer *p, struct client_question *q)
         why = g_strdup_printf(
                 "%s:%s: the broker supports no version of %s that kafkafs can use", p->host, p->port, q->request->name);
         question_fail(q, EOPNOTSUPP, why);
+    } else if (p->greeting.may_ignore_validate_only && validates_topics_or_partitions(q)) {
+        question_fail(q, ECANCELED, "KRaft before metadata.version 3.3 can ignore ValidateOnly");
     } else {
         const void *body = auto_creation_request(p->context, q);
         if (q->asks_for_all && q->limit_ms > 0 && !client_question_has_deadline(q))

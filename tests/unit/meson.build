@@ -40,7 +40,7 @@ rooms = {
         'process_watch', 'queue', 'settle', 'units', 'worker']],
     'tree': [memory_tree, ['cover', 'file_name', 'mirror', 'path', 'plan', 'txn']],
     'net': [net_dep, ['certificate', 'detour', 'host_name', 'jaas', 'jks', 'scram', 'socks', 'tls']],
-    'client': [mock_broker, ['addresses', 'client', 'timeouts', 'token']],
+    'client': [mock_broker, ['addresses', 'client', 'early_kraft', 'timeouts', 'token']],
     'store': [store_fixture, ['conformance', 'crash', 'faults', 'file', 'intake', 'model', 'record', 'store', 'text',
         'zookeeper', 'zookeeper_acls', 'zookeeper_servers']],
     'saved': [saved_dep, ['saved']],

@@ -145,6 +145,15 @@ static void report_verdicts(const struct admin *a, Request *r, const GPtrArray *
     }
 }
 
+static void report_own_verdicts(const struct admin *a, const Request *r, const GPtrArray *changes, topic_verdict *take)
+{
+    for (guint i = 0; i < changes->len; i++) {
+        __attribute__((cleanup(plan_clear))) struct plan verdict = {.type = PLAN_TXN};
+        writer_check_skipped(a, r, i, &verdict);
+        take(changes->pdata[i], &verdict);
+    }
+}
+
 static void validate_together(
         const struct admin *a, struct topic_batch *b, guint max_requests, topic_verdict *take, struct plan *plan)
 {
@@ -159,6 +168,8 @@ static void validate_together(
     for (guint i = 0; i < requests->len; i++) {
         if (writer_end_validation(a, requests->pdata[i], &route))
             report_verdicts(a, requests->pdata[i], changes->pdata[i], take);
+        else if (plan->type == PLAN_TXN && writer_skipped_validation(a, requests->pdata[i], plan))
+            report_own_verdicts(a, requests->pdata[i], changes->pdata[i], take);
         else if (plan->type == PLAN_TXN)
             writer_refuse_unvalidated(a, requests->pdata[i], plan);
     }
