@@ -3,9 +3,11 @@
 #include <inttypes.h>
 #include <string.h>
 #include "controller/admin/configs/min_isr.h"
+#include "controller/kafka/json.h"
 #include "controller/readers/broker_reads.h"
 #include "controller/readers/disk_space.h"
 #include "controller/readers/fallback.h"
+#include "controller/readers/settings.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
 
@@ -210,15 +212,79 @@ static void check_minimum(const struct admin *a, const struct entity_update *u, 
     warn_of_shortfalls(&c, /* has_all= */ true, plan);
 }
 
+/* ---- min.insync.replicas of a new topic ---- */
+
+/* Returns how many replicas of a new partition get a running broker in the worst case. KRaft takes one broker from each
+ * rack in turn, and uses a fenced one when a rack has no other left, even if other racks have running ones to spare. */
+static int64_t count_running_replicas(struct mirror *m, int64_t factor)
+{
+    g_autoptr(GArray) running = lookup_brokers(m), turns = g_array_new(FALSE, FALSE, sizeof(int32_t));
+    g_autoptr(GPtrArray) registered = mirror_children(m, "/kraft/brokers");
+    g_autoptr(GHashTable) used_of_rack = text_set_new();
+    if (!registered || registered->len <= running->len)
+        return MIN(factor, running->len);
+    for (int is_running = 1; is_running >= 0; is_running--) {
+        for (guint i = 0; i < registered->len; i++) {
+            g_autofree char *path = path_join("/kraft/brokers", registered->pdata[i]);
+            g_autoptr(Bytes) data = lookup_data(m, path);
+            cJSON *broker = json_document(data, NULL);
+            const char *rack = cJSON_GetStringValue(cJSON_GetObjectItem(broker, "rack")) ?: "";
+            if (lookup_is_registered(m, (int32_t)number_of(registered->pdata[i])) == is_running) {
+                int32_t used = GPOINTER_TO_INT(g_hash_table_lookup(used_of_rack, rack));
+                int32_t turn = 2 * used + is_running; /* In each round, the fenced brokers sort first. */
+                g_hash_table_insert(used_of_rack, g_strdup(rack), GINT_TO_POINTER(used + 1));
+                g_array_append_val(turns, turn);
+            }
+            cJSON_Delete(broker);
+        }
+    }
+    g_array_sort(turns, id_compare);
+    int64_t count = 0;
+    for (guint i = 0; i < MIN(factor, turns->len); i++)
+        count += g_array_index(turns, int32_t, i) % 2;
+    return MAX(count, 1); /* The leader is always a running broker. */
+}
+
+/* Returns the highest default of the running brokers, since each may become a leader, or 0 if none reports it. */
+static int64_t read_default_minimum(const struct admin *a)
+{
+    g_autoptr(GArray) ids = lookup_brokers(a->mirror);
+    int64_t highest = 0;
+    settings_ask(a->write->query, ids);
+    for (guint i = 0; i < ids->len; i++) {
+        g_autofree char *value = settings_of_broker(a->write->query, g_array_index(ids, int32_t, i), MIN_ISR);
+        highest = MAX(highest, number_of(value));
+    }
+    return highest;
+}
+
 void warn_of_new_topic_minimum(
         const struct admin *a, const struct create_topic *op, GHashTable *config, struct plan *plan)
 {
+    struct review *r = a->write->review;
     g_autoptr(TopicAssignment) t = NULL;
-    int64_t factor = op->replication_factor, minimum = number_of(g_hash_table_lookup(config, MIN_ISR));
+    int64_t factor = op->replication_factor, minimum = config ? number_of(g_hash_table_lookup(config, MIN_ISR)) : 0;
     if (topic_assignment_decode(op->assignment, &t, NULL) && t->partitions->len > 0)
         factor = g_array_index(t->partitions, struct partition_assignment, 0).replicas->n;
+    /* The brokers' defaults cost a request, so they are read only if the user will see a preview. */
+    bool reads_defaults = a->checks_writes && op->partitions > 0 && review_is_preview(r) && r->mode == CONFIRM_ALL;
+    if (reads_defaults && minimum == 0)
+        minimum = read_default_minimum(a);
+    if (reads_defaults && factor == 0 && admin_default_replication_factor(a, &factor, NULL) != 0)
+        factor = INT16_MAX;
     if (factor > 0 && minimum > factor)
         warn_of_minimum(a, minimum, op->name, /* has_all= */ true, plan);
+    int64_t running = reads_defaults ? count_running_replicas(a->mirror, factor) : factor;
+    if (running >= factor)
+        return;
+    g_autoptr(GArray) down = brokers_down(a->write->query);
+    if (running < minimum)
+        review_risk(r,
+                MIN_ISR " is %" PRId64 ", but a partition of %s may get only %" PRId64 " running broker%s, so "
+                        "producers with acks=all fail until more brokers run",
+                minimum, op->name, running, running == 1 ? "" : "s");
+    else if (minimum == 0 && down->len > 0)
+        review_risk(r, "a broker is down and the default " MIN_ISR " is unknown, so producers with acks=all may fail");
 }
 
 /* ---- cordoned.log.dirs ---- */

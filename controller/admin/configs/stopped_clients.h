@@ -6,6 +6,7 @@
 
 /* Checks min.insync.replicas, cordoned.log.dirs and max.connections. With admin.checks_writes it asks the brokers. */
 void warn_of_stopped_clients(const struct admin *a, const struct entity_update *u, struct plan *plan);
-/* Warns if the config (char* -> char*) of a new topic demands more in-sync replicas than the topic will have. */
+/* Warns if the config (char* -> char*, or NULL) of a new topic demands more in-sync replicas than the topic will have.
+ * For a preview, it also considers the brokers' defaults and the brokers that are down. */
 void warn_of_new_topic_minimum(
         const struct admin *a, const struct create_topic *op, GHashTable *config, struct plan *plan);

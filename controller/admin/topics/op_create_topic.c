@@ -76,7 +76,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         plan_refuse(plan, EEXIST, "the name collides with topic %s (`.` and `_` are the same in metric names)", other);
     else if (!topic_refuse_size(c->op->assignment, plan) && c->op->config)
         config_prepare(a, &c->config, plan);
-    if (c->op->config && plan->type == PLAN_TXN)
+    if (plan->type == PLAN_TXN)
         warn_of_new_topic_minimum(a, c->op, c->config.after, plan);
     if (!a->checks_writes || plan->type != PLAN_TXN)
         return;
