@@ -230,8 +230,12 @@ void writer_check_skipped(const struct admin *a, const Request *r, size_t index,
     if (r->question.request != &CreateTopicsRequest_message)
         return;
     const struct CreateTopicsRequest_CreatableTopic *t = &((struct CreateTopicsRequest *)r->body)->Topics.items[index];
-    g_autoptr(GArray) running = lookup_brokers(a->mirror), down = brokers_down(a->write->query);
-    int brokers = (int)(running->len + down->len); /* KRaft also places replicas on fenced brokers. */
+    g_autoptr(GArray) running = lookup_brokers(a->mirror);
+    int brokers = (int)running->len;
+    if (t->ReplicationFactor > brokers) { /* KRaft also places replicas on fenced brokers. */
+        g_autoptr(GArray) down = brokers_down(a->write->query);
+        brokers += (int)down->len;
+    }
     if (lookup_topic_is_taken(a->mirror, t->Name))
         plan_refuse(plan, EEXIST, "topic %s already exists", t->Name);
     else if (t->ReplicationFactor > brokers)

@@ -277,13 +277,13 @@ void warn_of_new_topic_minimum(
     int64_t running = reads_defaults ? count_running_replicas(a->mirror, factor) : factor;
     if (running >= factor)
         return;
-    g_autoptr(GArray) down = brokers_down(a->write->query);
+    g_autoptr(GArray) down = minimum == 0 ? brokers_down(a->write->query) : NULL;
     if (running < minimum)
         review_risk(r,
                 MIN_ISR " is %" PRId64 ", but a partition of %s may get only %" PRId64 " running broker%s, so "
                         "producers with acks=all fail until more brokers run",
                 minimum, op->name, running, running == 1 ? "" : "s");
-    else if (minimum == 0 && down->len > 0)
+    else if (down && down->len > 0)
         review_risk(r, "a broker is down and the default " MIN_ISR " is unknown, so producers with acks=all may fail");
 }
 
