@@ -75,7 +75,7 @@ completed_in_zsh() {
 @test "bash completes options, and the last of a list after -o" {
     is "$(completed_in_bash "kafkafs --che")" --check
     is "$(completed_in_bash "kafkafs --in")" --interactive
-    is "$(completed_in_bash "kafkafs --b")" "--brokers= --broker="
+    is "$(completed_in_bash "kafkafs --b")" "--brokers= --broker= --base="
     is "$(completed_in_bash "kafkafs --zk-a")" --zk-auth-file=
     is "$(completed_in_bash "kafkafs -o ro,ad")" ro,adopt
     is "$(completed_in_bash "kafkafs -o um")" umask=

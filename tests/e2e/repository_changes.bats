@@ -271,7 +271,7 @@ during_first_request() {
 }
 
 @test "a signal ends the run after its request, with a report" {
-    interrupt() { kill $APPLY && until_says '*interrupted*' cat errors; }
+    interrupt() { kill "$APPLY" && until_says '*interrupted*' cat errors; }
     during_first_request interrupt
     says 'kafka-acl/Topic/orders: applied in part*the cluster was changed'
     is "$status $(entries)" '2 Allow:anna Deny:eve Deny:mallory'
