@@ -229,7 +229,8 @@ static void check_still_same_topic(const struct admin *a, const char *topic_id, 
 {
     g_autoptr(TopicAssignment) shown = d->topic;
     d->topic = topic_assignment_read(a->mirror, d->name, NULL);
-    if (d->topic && !is_replaced(shown, d->topic) && (!topic_id || strcmp(topic_id, d->topic->topic_id) == 0))
+    bool has_other_id = d->topic && topic_id && strcmp(topic_id, d->topic->topic_id) != 0;
+    if (d->topic && !is_replaced(shown, d->topic) && !has_other_id)
         return;
     d->state = FAILED;
     if (d->topic) { /* the error is not ESTALE, because the kernel would then repeat the call */

@@ -1,4 +1,7 @@
 /* Deleting topics. A request names each topic by its id alone. */
+#include "controller/admin/write.h"
+#include "controller/kafka/lookup.h"
+#include "controller/namespace/policy.h"
 #include "tests/fixture/fake/mount.h"
 
 #define MARKERS "/admin/delete_topics"
@@ -114,6 +117,25 @@ static void test_a_stopped_broker_of_kafka_3_7_keeps_the_data(void **state)
     assert_contains(fs_errors(), "is down: it will keep their data in -stray");
 }
 
+/* Deletes a topic as --apply does, if it has the id of the topic `owner`. */
+static int delete_with_id(const char *topic, const char *owner)
+{
+    __attribute__((cleanup(write_end))) struct write_context write;
+    __attribute__((cleanup(plan_clear))) struct plan plan = {0};
+    const struct admin a = write_begin_step(kafka_policy_admin(fake_policy()), &write);
+    g_autoptr(TopicAssignment) t = topic_assignment_read(a.mirror, owner, NULL);
+    admin_delete_topics(&a, &(struct delete_topics){.names = &topic, .n = 1, .topic_id = t->topic_id}, &plan);
+    return plan.type == PLAN_REFUSE ? plan.err : 0;
+}
+
+/* A poll can replace the topic in the tree after --apply has compared its id. */
+static void test_a_topic_with_another_id_than_the_given_one_stays(void **state)
+{
+    fake_mount(MOUNT_WRITE);
+    assert_result(delete_with_id("orders", "unused"), EBUSY, "");
+    assert_sends(delete_with_id("orders", "orders"), DELETE_ORDERS);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -121,6 +143,7 @@ int main(void)
             FAKE_TEST(test_an_internal_topic_is_guarded),
             FAKE_TEST(test_a_topic_that_was_replaced_since_the_poll_stays),
             FAKE_TEST(test_a_topic_that_was_replaced_while_held_stays),
+            FAKE_TEST(test_a_topic_with_another_id_than_the_given_one_stays),
             FAKE_TEST(test_only_a_used_topic_is_held),
             FAKE_TEST(test_an_empty_topic_with_a_consumer_is_held),
             FAKE_TEST(test_an_empty_topic_with_unknown_groups_is_held),
