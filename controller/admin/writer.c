@@ -4,6 +4,7 @@
 #include "controller/admin/old_kafka.h"
 #include "controller/admin/record.h"
 #include "fs/base/clock.h"
+#include "fs/base/text.h"
 
 enum { VALIDATE_MS = 10000 };
 
@@ -209,18 +210,44 @@ void writer_judge_validation(
         report_failure(a, r, false, name, plan);
 }
 
+/* Adds a warning to the plan and to the preview. --diff and --apply show neither here, so they print it. */
+static void warn_of_skipped(const struct admin *a, const char *text, struct plan *plan)
+{
+    if (a->write->is_step)
+        journal_error(a->errors, 0, "/", "%s", text);
+    else if (a->write->review)
+        review_keep_warnings(a->write->review, text);
+    plan_warn(plan, "%s", text);
+}
+
+/* This is only a warning, because KRaft also places replicas on fenced brokers, which early KRaft does not list. */
+static void warn_of_missing_brokers(const struct admin *a, const struct CreateTopicsRequest *body, struct plan *plan)
+{
+    enum { MAX_NAMES = 10 };
+    g_autoptr(GArray) running = lookup_brokers(a->mirror);
+    g_autoptr(GPtrArray) topics = g_ptr_array_new();
+    WIRE_FOREACH (t, body->Topics)
+        if (t->ReplicationFactor > (int)running->len)
+            g_ptr_array_add(topics, (char *)t->Name);
+    if (topics->len == 0)
+        return;
+    g_autofree char *names = text_list(topics, MAX_NAMES);
+    g_autofree char *text = g_strdup_printf("the replication factor of %s is above the number of running brokers (%u), "
+                                            "so Kafka refuses it unless enough others are registered",
+            names, running->len);
+    warn_of_skipped(a, text, plan);
+}
+
 bool writer_skipped_validation(const struct admin *a, const Request *r, struct plan *plan)
 {
-    struct write_context *w = a->write;
     if (r->question.err != ECANCELED)
         return false;
     g_autofree char *text = g_strconcat("Kafka has not validated the new topics or partitions, because ", r->why, NULL);
-    if (w->is_step && !w->has_skipped_validation)
-        journal_error(a->errors, 0, "/", "%s", text);
-    else if (w->review)
-        review_keep_warnings(w->review, text);
-    plan_warn(plan, "%s", text);
-    w->has_skipped_validation = true;
+    if (!a->write->is_step || !a->write->has_skipped_validation)
+        warn_of_skipped(a, text, plan);
+    a->write->has_skipped_validation = true;
+    if (r->question.request == &CreateTopicsRequest_message)
+        warn_of_missing_brokers(a, r->body, plan);
     return true;
 }
 
@@ -229,18 +256,9 @@ void writer_check_skipped(const struct admin *a, const Request *r, size_t index,
 {
     if (r->question.request != &CreateTopicsRequest_message)
         return;
-    const struct CreateTopicsRequest_CreatableTopic *t = &((struct CreateTopicsRequest *)r->body)->Topics.items[index];
-    g_autoptr(GArray) running = lookup_brokers(a->mirror);
-    int brokers = (int)running->len;
-    if (t->ReplicationFactor > brokers) { /* KRaft also places replicas on fenced brokers. */
-        g_autoptr(GArray) down = brokers_down(a->write->query);
-        brokers += (int)down->len;
-    }
-    if (lookup_topic_is_taken(a->mirror, t->Name))
-        plan_refuse(plan, EEXIST, "topic %s already exists", t->Name);
-    else if (t->ReplicationFactor > brokers)
-        plan_refuse(plan, EINVAL, "topic %s cannot have %d replicas, because only %d broker%s known", t->Name,
-                t->ReplicationFactor, brokers, brokers == 1 ? " is" : "s are");
+    const char *name = ((struct CreateTopicsRequest *)r->body)->Topics.items[index].Name;
+    if (lookup_topic_is_taken(a->mirror, name))
+        plan_refuse(plan, EEXIST, "topic %s already exists", name);
 }
 
 static void validate(const struct admin *a, int32_t broker, Request *r, size_t n, bool named, struct plan *plan)

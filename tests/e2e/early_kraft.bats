@@ -42,13 +42,13 @@ diff_sends() {
     diff_sends IncrementalAlterConfigs 1
 }
 
-@test "without Kafka's validation, too many replicas are refused before anything is sent" {
+@test "without Kafka's validation, more replicas than running brokers get a warning, because others may be fenced" {
     finalize_metadata_version 1
     edit '.fine = {partitions: 1, replication_factor: 3} | .wide = {partitions: 1, replication_factor: 4}'
-    run -2 review
-    says 'topic wide cannot have 4 replicas, because only 3 brokers are known'
+    run -1 review
+    says 'factor of wide is above the number of running brokers (3)'
     mount_with_confirm
-    refused 'Invalid argument' cp "$W/$R/topics.json" .state/admin/topics
+    held '*factor of wide is above*' 'cat "$W/$R/topics.json" >.state/admin/topics'
     is "$(sent)" ''
 }
 

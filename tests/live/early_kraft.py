@@ -6,7 +6,7 @@ from clusters import Real
 from held import confirm, hold
 from repository import Repository
 from servers import Kraft
-from story import equal
+from story import equal, find
 from suite import suite
 
 WARNING = 'Kafka has not validated the new topics or partitions'
@@ -55,15 +55,18 @@ def a_held_write_changes_nothing_until_it_is_confirmed(c):
         c.shows(f'replicas {topic}', '1/1')
 
 
-def several_topics_are_created_once_or_not_at_all(c):
+def a_write_of_several_topics_with_a_wrong_factor_can_be_repeated(c):
     def write(factor):
         topics = {'first': {'partitions': 1}, 'second': {'partitions': 1, 'replication_factor': factor}}
         return f"echo '{json.dumps({'topics': topics})}' > .state/admin/topics"
     c.settle()
-    c.refused(write(2), 'EINVAL', 'second')
+    status, errors = c.attempt_with_errors(write(2))
+    equal(status, 1)
+    find('EINVAL.*second', errors)
     catch_up(c)
-    equal(c.ask('topics first'), 'none')
-    equal(c.warning(write(1)).count(WARNING), c.warnings)
+    equal(c.ask('topics first'), 'first' if c.warnings else 'none')  # Only a validation stops the whole write.
+    equal(c.ask('topics second'), 'none')
+    c.sh(write(1))
     c.shows('replicas first', '1')
     c.shows('replicas second', '1')
 
@@ -85,7 +88,7 @@ def run_on(run, judge, version, warnings):
     c.source = f'kafka://{c.address(1)}'
     c.attach()
     for test in (a_diff_changes_nothing_and_its_apply_works, a_held_write_changes_nothing_until_it_is_confirmed,
-                 several_topics_are_created_once_or_not_at_all, the_check_of_unclean_elections_creates_no_trial_topic):
+                 a_write_of_several_topics_with_a_wrong_factor_can_be_repeated, the_check_of_unclean_elections_creates_no_trial_topic):
         run.test(f'{c.name}: {test.__name__.replace("_", " ")}', test, c)
 
 
