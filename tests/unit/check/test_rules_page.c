@@ -24,25 +24,24 @@ static const char introduction[] =
         "\n"
         "<!-- Generated from controller/check. Do not edit; run: " REGENERATE " -->\n"
         "\n"
-        "Each row gives a rule's [level](check.md#reading-the-report) for ZooKeeper's znodes, for `kafka://` in "
-        "ZooKeeper\n"
-        "mode, and for KRaft. A dash means that it does not apply. A finding adds the values, the consequence and the\n"
-        "repair. One more error, `store-damaged`, concerns the store of a cluster directory.\n";
+        "The tables give each rule's [level](check.md#reading-the-report), and the beginning of its message. A finding "
+        "adds the values,\n"
+        "the consequence and the repair. One more error, `store-damaged`, concerns the store of a cluster directory.\n";
 
-static const struct area {
-    const char *title;
-    const char *names; /* a regular expression */
-} areas[] = {
-        {"Topics and replicas", "^topic-(?!config-)"},
-        {"Partition states", "^state-"},
-        {"Reassignments, leader elections and deletions", "^(reassign|preferred|delete)-"},
-        {"Brokers and log dirs", "^(brokers?|log-dir)-(?!config-)"},
-        {"Controller and earlier migrations", "^(controller|migration)-"},
-        {"Cluster id, features and producer ids", "^(cluster|feature|producer)-"},
-        {"Topic and broker configs", "^(topic-|broker-)?config-"},
-        {"Quotas and SCRAM credentials", "^(quota|scram)-"},
-        {"ACLs and delegation tokens", "^(acl|token)-"},
-};
+static const char several_sources[] =
+        "\n"
+        "## Rules that apply to `kafka://` or KRaft\n"
+        "\n"
+        "The level depends on [the source](check.md#sources). A dash means that the rule does not apply there.\n"
+        "\n"
+        "| rule | znodes | `kafka://` in ZooKeeper mode | KRaft | finds |\n"
+        "|---|---|---|---|---|\n";
+
+static const char znodes_only[] = "\n"
+                                  "## Rules that apply only to znodes\n"
+                                  "\n"
+                                  "| rule | level | finds |\n"
+                                  "|---|---|---|\n";
 
 /* ---- collecting the rules ---- */
 
@@ -141,29 +140,34 @@ static const char *level_if(bool applies, enum check_level level)
     return applies ? check_level_names[level] : "-";
 }
 
+static bool needs_znodes(const struct rule *r)
+{
+    return r->words && !r->admin_api && !r->kraft.words;
+}
+
 static void append_rule(GString *out, const struct rule *r)
 {
-    g_string_append_printf(out, "| `%s` | %s | %s | %s | ", r->name, level_if(r->words, r->level),
-            level_if(r->words && r->admin_api, r->level), level_if(r->kraft.words, r->kraft.level));
+    g_string_append_printf(out, "| `%s` | %s | ", r->name, level_if(r->words, r->level));
+    if (!needs_znodes(r))
+        g_string_append_printf(out, "%s | %s | ", level_if(r->words && r->admin_api, r->level),
+                level_if(r->kraft.words, r->kraft.level));
     append_condition(out, r->words ? r->words : r->kraft.words);
     g_string_append(out, " |\n");
 }
 
-static bool is_in_area(const struct rule *r, const struct area *area)
+static void append_table(GString *out, const char *header, bool of_znodes)
 {
-    return g_regex_match_simple(area->names, r->name, 0, 0);
+    g_string_append(out, header);
+    for (guint i = 0; i < rules->len; i++)
+        if (needs_znodes(rules->pdata[i]) == of_znodes)
+            append_rule(out, rules->pdata[i]);
 }
 
 static char *render_page(void)
 {
     GString *out = g_string_new(introduction);
-    for (size_t a = 0; a < G_N_ELEMENTS(areas); a++) {
-        g_string_append_printf(out,
-                "\n## %s\n\n| rule | znodes | `kafka://` | KRaft | finds |\n|---|---|---|---|---|\n", areas[a].title);
-        for (guint i = 0; i < rules->len; i++)
-            if (is_in_area(rules->pdata[i], &areas[a]))
-                append_rule(out, rules->pdata[i]);
-    }
+    append_table(out, several_sources, false);
+    append_table(out, znodes_only, true);
     return g_string_free(out, FALSE);
 }
 
@@ -206,18 +210,6 @@ static void test_every_rule_is_collected(void **state)
     assert_int_equal(entries, rules->len);
 }
 
-static void test_every_rule_has_one_area(void **state)
-{
-    for (guint i = 0; i < rules->len; i++) {
-        const struct rule *r = rules->pdata[i];
-        guint n = 0;
-        for (size_t a = 0; a < G_N_ELEMENTS(areas); a++)
-            n += is_in_area(r, &areas[a]);
-        if (n != 1)
-            fail_msg("rule %s matches %u areas: update `areas` in " __FILE__, r->name, n);
-    }
-}
-
 static void test_page_is_current(void **state)
 {
     g_autofree char *expected = render_page(), *actual = read_file(SOURCE_ROOT, PAGE);
@@ -236,7 +228,6 @@ int main(int argc, char **argv)
     struct CMUnitTest tests[] = {
             cmocka_unit_test(test_page_is_current),
             cmocka_unit_test(test_every_rule_is_collected),
-            cmocka_unit_test(test_every_rule_has_one_area),
     };
     if (argc > 1 && strcmp(argv[1], "--write") == 0)
         tests[0] = (struct CMUnitTest)cmocka_unit_test(write_page);
