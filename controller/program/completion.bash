@@ -5,7 +5,7 @@ _kafkafs() {
     COMPREPLY=()
     if [[ ${line%"$word"} =~ [[:space:]]-o[[:space:]]+$ ]]; then
         # the last of a list
-        choices=$("$1" --help=all 2>/dev/null | sed -nE 's/^ {29}([a-z_]+=?).*/\1/p')
+        choices=$("$1" --help=all 2>/dev/null | sed -nE 's/^ {6}([a-z_]+=?).*/\1/p')
         mapfile -t COMPREPLY < <(compgen -P "${word%"${word##*,}"}" -W "$choices" -- "${word##*,}")
     elif [[ $word == -* ]]; then
         choices=$("$1" --help=all 2>/dev/null | sed -nE 's/^  (-[a-zA-Z][ A-Z]*, )?(--[a-z-]+=?).*/\2/p')

@@ -17,7 +17,7 @@ _kafkafs_choices() {
 local word=$words[CURRENT]
 if [[ $words[CURRENT-1] == -o ]]; then
     compset -P '*,' # the last of a list
-    _kafkafs_choices ' {29}()()'
+    _kafkafs_choices ' {6}()()'
 elif [[ $word == --*=* ]]; then
     compset -P '*='
     _files

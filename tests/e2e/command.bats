@@ -32,6 +32,7 @@ wrong() {
     "$KAFKAFS" --help >"$W/common"
     "$KAFKAFS" --help=all >"$W/all"
     [ "$(wc -l <"$W/common")" -le 42 ]
+    run -1 grep -E '.{81}' "$W/common" "$W/all"
     # Only the pointer to the full help is missing from the full help.
     [[ $(grep -vxFf "$W/all" "$W/common") == 'See `kafkafs --help=all` '* ]]
     run ! grep -e --zk-auth-file "$W/common"
