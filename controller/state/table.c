@@ -3,14 +3,48 @@
 #include <string.h>
 #include "controller/kafka/partition_faults.h"
 #include "controller/state/files.h"
+#include "controller/state/layout.h"
+
+/* The text is the same for every source, so it says which mounts can run its commands. */
+static const char readme_introduction[] =
+        "To create a topic and delete it, run this in the root of the mount:\n"
+        "\n"
+        "  echo '{\"partitions\":3}' > brokers/topics/my-topic\n"
+        "  mkdir admin/delete_topics/my-topic\n"
+        "\n"
+        "That needs a hosted cluster, or a live one that is mounted with -i or -o write.\n"
+        "A dump, a backup, a KRaft metadata log and a mount with -o ro are read-only.\n"
+        "\n"
+        "The files below are in .state, but not every mount has all of them. T is a\n"
+        "topic, P a partition, B a broker and G a group. See also `man 5 kafkafs`.\n";
+
+/* Each heading stands above the row with this pattern. */
+static const struct heading {
+    const char *pattern, *text;
+} readme_headings[] = {
+        {.pattern = "README", .text = "THE CLUSTER AND THE MOUNT"},
+        {.pattern = "admin/topics", .text = "MAKING CHANGES"},
+        {.pattern = "tables/problems", .text = "TABLES FOR SCRIPTS (an unknown field is -)"},
+        {.pattern = "controller/broker", .text = "THE CONTROLLER AND THE PARTITIONS"},
+        {.pattern = "plans/drain", .text = "PLANS"},
+        {.pattern = "topics/T/", .text = "TOPICS"},
+        {.pattern = "groups/G/", .text = "CONSUMER GROUPS"},
+        {.pattern = "brokers/B/", .text = "BROKERS"},
+};
+
+enum { README_PATH_COLUMNS = 25 };
 
 static void read_readme(struct state_file *f)
 {
-    g_string_append(f->text, "The state of the cluster. An unknown field is -. See `man 5 kafkafs`.\n\n");
+    g_string_append(f->text, readme_introduction);
+    const struct heading *next = readme_headings;
     for (const struct state_row *row = state_rows(); row->pattern; row++) {
+        if (next < readme_headings + G_N_ELEMENTS(readme_headings) && strcmp(row->pattern, next->pattern) == 0)
+            g_string_append_printf(f->text, "\n%s\n", next++->text);
         g_autofree char *path = g_strconcat(row->pattern, row->below ? "/" : NULL, row->below, NULL);
+        g_autofree char *label = g_strdup_printf("%-*s  ", README_PATH_COLUMNS, path);
         if (row->summary)
-            g_string_append_printf(f->text, "%-34s %s\n", path, row->summary);
+            append_wrapped(f->text, label, row->summary, README_PATH_COLUMNS + 2, /* max_lines= */ 0);
     }
 }
 
@@ -35,21 +69,21 @@ static const struct state_row declared_rows[] = {
     {"README", "this list", .read = read_readme, .scope = SCOPE_OFFSETS_TOPIC},
     {"status", "the cluster on one screen, problems first", .read = read_cluster_status, .reads_all = true,
         .is_unsized = true, .scope = SCOPE_TOPICS},
-    {"settled", "read it to wait until earlier changes have taken effect", .read = read_awaited_work,
+    {"settled", "a read waits until earlier changes have taken effect", .read = read_awaited_work,
         .is_served_by_fs = true},
-    {"errors", "reasons for failed operations, and warnings; newest last", .read = NULL},
+    {"errors", "why operations failed, and warnings; newest last", .read = NULL},
     {"events", "state changes, one on each line; works with tail -f", .read = NULL},
     {"last", "live cluster: the last known tree, as a dump", .read = NULL},
     {"source", "what is mounted, and whether it is reachable", .read = read_source},
     {"undo", "live cluster or -o guard: a script that reverts this mount's changes", .read = read_undo,
         .needs = NEEDS_UNDO},
-    {"held", "-o confirm: what a held write would do; rm discards it", .read = read_held, .needs = NEEDS_CONFIRM,
+    {"held", "-o confirm: a held write's effect; rm discards it", .read = read_held, .needs = NEEDS_CONFIRM,
         .below = "ID"},
-    {"confirm", "-o confirm: write the ids of held writes to apply them", .read = read_confirm, .needs = NEEDS_CONFIRM,
+    {"confirm", "-o confirm: write a held write's id to apply it", .read = read_confirm, .needs = NEEDS_CONFIRM,
         .planned = true},
     {"check", "problems in the metadata, and how to fix them", .read = read_check},
     {"metrics", "Prometheus metrics", .read = read_metrics},
-    {"bootstrap", "the addresses of the running brokers, for --bootstrap-server", .read = read_bootstrap,
+    {"bootstrap", "the brokers' addresses, for --bootstrap-server", .read = read_bootstrap,
         .needs = NEEDS_BROKERS, .scope = SCOPE_OFFSETS_TOPIC},
 
     {".commands/directory", .read = read_own_directory, .is_unlisted = true},
@@ -83,11 +117,11 @@ static const struct state_row declared_rows[] = {
         VIEW("TOPIC,>PARTITION,>LEADER,REPLICAS,ISR",
             {COLUMN_TEXT, COLUMN_TEXT, COLUMN_LEADER, COLUMN_TEXT, COLUMN_TEXT},
             .if_empty = "There are no partitions.")},
-    {"tables/replicas", "TOPIC PARTITION BROKER BYTES; hosted: write such lines", .read = read_replicas_table,
+    {"tables/replicas", "TOPIC PARTITION BROKER BYTES; writable if hosted", .read = read_replicas_table,
         .reads_all = true, .needs = NEEDS_BROKERS, .has_operation = true, .scope = SCOPE_TOPICS,
         VIEW("TOPIC,>PARTITION,>BROKER,>SIZE", {COLUMN_TEXT, COLUMN_TEXT, COLUMN_TEXT, COLUMN_SIZE},
             .if_empty = "There are no replicas.")},
-    {"tables/disks", "BROKER BYTES FREE TOTAL PATH; hosted: write such lines", .read = read_disks_table,
+    {"tables/disks", "BROKER BYTES FREE TOTAL PATH; writable if hosted", .read = read_disks_table,
         .reads_all = true, .needs = NEEDS_BROKERS, .has_operation = true, .scope = SCOPE_TOPICS,
         VIEW(">BROKER,>LOGS,>FREE,>TOTAL,>USED,PATH",
             {COLUMN_TEXT, COLUMN_SIZE, COLUMN_SIZE, COLUMN_SIZE, COLUMN_USED, COLUMN_TEXT},
@@ -144,9 +178,9 @@ static const struct state_row declared_rows[] = {
         .reads_all = true, .scope = WITH_CONFIGS},
 
     {"topics/T/", .read = find_topic, .list = list_topics, .scope = SCOPE_ITS_TOPIC},
-    {"topics/T/status", "for people: topic T's size, overrides, groups and partitions", .read = read_topic_status,
+    {"topics/T/status", "for people: T's size, overrides, groups, partitions", .read = read_topic_status,
         .scope = SCOPE_OFFSETS_TOPIC | SCOPE_ITS_TOPIC},
-    {"topics/T/deletion", "whether topic T is being deleted, and what that waits for", .read = read_deletion,
+    {"topics/T/deletion", "whether T is being deleted, and what that waits for", .read = read_deletion,
         .scope = SCOPE_ITS_TOPIC},
     {"topics/T/access", "who may do what with T: FILE PERMISSION OPERATION HOST PRINCIPAL", .read = read_topic_access,
         .scope = SCOPE_ITS_TOPIC | SCOPE_ACLS},
@@ -169,7 +203,7 @@ static const struct state_row declared_rows[] = {
         .tells_health = true, .scope = SCOPE_ITS_TOPIC},
 
     {"groups/G/", .read = find_group, .list = list_groups, .needs = NEEDS_BROKERS, .scope = SCOPE_OFFSETS_TOPIC},
-    {"groups/G/status", "for people: group G's members, and each partition's lag", .read = read_group_status,
+    {"groups/G/status", "for people: G's members, and each partition's lag", .read = read_group_status,
         .needs = NEEDS_BROKERS, .scope = SCOPE_OFFSETS_TOPIC},
     {"groups/G/state", "the state of consumer group G", OF_GROUP(GROUP_FILE_STATE)},
     {"groups/G/members", "MEMBER CLIENT HOST T-P,...; hosted: write such lines, or none", OF_GROUP(GROUP_FILE_MEMBERS),
@@ -187,7 +221,7 @@ static const struct state_row declared_rows[] = {
         .read = read_replication, .write = write_replication, .needs = NEEDS_HOSTED},
     {"brokers/B/deletion", "hosted broker: write paused to hold topic deletions on B, running to finish them",
         .read = read_broker_deletion, .write = write_broker_deletion, .needs = NEEDS_HOSTED},
-    OF_BROKER("logs", "T-P", "where each replica lies", read_logs, .sweep = sweep_logs, .scope = SCOPE_TOPICS),
+    OF_BROKER("logs", "T-P", "the directory of each replica", read_logs, .sweep = sweep_logs, .scope = SCOPE_TOPICS),
     OF_BROKER("log_dirs", "N", "the log dirs that work", read_log_dirs, .scope = SCOPE_TOPICS),
     OF_BROKER("offline_log_dirs", "N", "those that have failed", read_log_dirs, .scope = SCOPE_TOPICS),
     OF_BROKER("metadata", "T/P", "the broker's metadata cache", read_metadata, .scope = SCOPE_TOPICS),
@@ -195,7 +229,7 @@ static const struct state_row declared_rows[] = {
         .scope = SCOPE_TOPICS | SCOPE_QUOTAS),
     OF_BROKER("config_source", "KIND/NAME", "where each value comes from", read_config, .sweep = sweep_configs,
         .scope = SCOPE_TOPICS | SCOPE_QUOTAS),
-    OF_BROKER("quotas", "USER/CLIENT", "the effective quotas of a pair", read_tree_configs),
+    OF_BROKER("quotas", "USER/CLIENT", "the effective quotas of a user and client", read_tree_configs),
     OF_BROKER("throttled", "SIDE/T", "the partitions under a leader or follower throttle", read_tree_configs),
 };
 /* clang-format on */

@@ -29,7 +29,7 @@ READERS = 6
 
 
 def covers_the_readme(m):
-    patterns = [line.split()[0] for line in m.read('.state/README').split('\n\n')[1].splitlines()]
+    patterns = re.findall(r'^(\S+)  ', m.read('.state/README'), re.M)
     assert len(patterns) > 40, patterns
     equal([pattern for pattern in patterns
            if not any(re.fullmatch(re.sub(r'\b[A-Z]+\b(?<!README)', '[^/]*', pattern), row[0]) for row in ROWS)], [])
