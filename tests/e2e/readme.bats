@@ -16,11 +16,6 @@ is_tidy() { until_says '' ls -A "$XDG_RUNTIME_DIR"; }
 
 # blocks KIND: the lines of these code blocks, above the section about live clusters.
 blocks() { sed -n "/^## Your own cluster/q; /^\`\`\`$1\$/,/^\`\`\`\$/{/^\`\`\`/!p}" "$README"; }
-# printed COMMAND: runs the command, which the README must show in its text.
-printed() {
-    grep -qF "\`$1\`" "$README" || fail "the README does not show: $1"
-    eval "$1" 3>&- 4>&-
-}
 
 # start_example SHELL: in this shell, it takes the README's steps up to the shell in the mount.
 start_example() {
@@ -64,26 +59,31 @@ pastes_example() {
     run -1 grep '#' <(blocks sh; blocks console)
 }
 
+# shown COMMAND: types the command, which the README must show in its text.
+shown() {
+    grep -qF "\`$1\`" "$README" || fail "the README does not show: $1"
+    enter "$1"
+}
+
 @test "the commands in the list below the example do what it says" {
-    PATH=$W/build:$PATH
-    kafkafs --wait --brokers=3 --run demo -- sh -c "echo '{\"partitions\":6}' >brokers/topics/payments" 3>&- 4>&-
-    rmdir mnt
-    printed 'mkdir mnt; kafkafs demo mnt'
-    cd mnt
-    printed 'rm brokers/ids/3'
-    settle
-    is "$(echo brokers/ids/*)" 'brokers/ids/1 brokers/ids/2'
-    printed 'touch brokers/ids/3'
-    settle
-    is "$(broker_state 3)" running
-    is "$(printed 'cat brokers/topics/payments/.data' | jq '.partitions | length')" 6
-    printed 'rm -r brokers/topics/payments'
-    settle
-    is "$(find ../demo -name 'payments-?' | wc -l)" 6
-    cd "$W"
-    printed 'fusermount3 -u mnt'
-    is "$(ls -A mnt)" ''
-    kafkafs --dump demo >/dev/null # This waits for the daemon's end.
+    pastes_example bash
+    shown 'tail -f .state/events &'
+    until_says '*broker 3 config topics/payments retention.ms=60000*' screen
+    shown 'rm brokers/ids/3'
+    until_says '*broker 3 OnlineReplica -> OfflineReplica*' screen
+    shown 'touch brokers/ids/3'
+    until_says '*broker 3 OfflineReplica -> OnlineReplica*' screen
+    shown 'kill %1'
+    shown 'rm -r brokers/topics/payments'
+    sees "only the topic's znode was removed*inner 0>"
+    press C-d
+    sees 'exit*inner 0>'
+    is "$(find demo -name 'payments-?' | wc -l)" 6
+    shown 'rm -r demo'
+    paste_text "$(blocks console | sed -n '1s/^\$ //p')"
+    until_says 2 eval 'screen | grep -c "is writable"'
+    sees 'is writable.*inner 0>'
+    is "$(echo demo/broker-?/*)" "$(echo demo/broker-{1,2,3}/meta.properties)"
 }
 
 @test "the bats block passes with the printed command, and without it bats finds no library" {
