@@ -44,7 +44,7 @@ start_live_cluster() {
     examples guide/tasks.md
 }
 
-@test "bats.md: a full staged disk shows in the status and warns of a plan, but stops no move" {
+@test "rehearsing.md: a full staged disk shows in the status and warns of a plan, but stops no move" {
     start_kafkafs --wait -o guard
     topic orders '{"0":[1]}'
     cd "$M"
