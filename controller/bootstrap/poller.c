@@ -10,7 +10,6 @@
 #include "fs/base/explain.h"
 
 enum {
-    EXPIRY_MS = 18000, /* how long the last tree is shown without a connection, as for a ZooKeeper session */
     RECONNECT_MS = 1000,
     STALL_MS = 3000, /* a failed reading that took this long has waited for a timeout */
     MOVES_POLL_MS = 200,
@@ -32,96 +31,6 @@ static bool wait_until(struct poller *p, int64_t deadline_ms)
     const struct timespec at = {.tv_sec = deadline_ms / 1000, .tv_nsec = deadline_ms % 1000 * 1000000};
     return (deadline_ms == NEVER ? pthread_cond_wait(&p->changed, &p->lock)
                                  : pthread_cond_timedwait(&p->changed, &p->lock, &at)) == 0;
-}
-
-/* ---- status ---- */
-
-static void replace(char **text, char *with)
-{
-    g_free(*text);
-    *text = with;
-}
-
-/* `why` NULL: connected. */
-static void set_connection(struct poller *p, const char *why)
-{
-    g_autoptr(GDateTime) now = g_date_time_new_now_utc();
-    pthread_mutex_lock(&p->lock);
-    bool changes = !p->closing && (!p->since || !why != (p->lost_ms == NEVER));
-    if (changes) {
-        p->lost_ms = why ? monotonic_ms() : NEVER;
-        replace(&p->since, g_date_time_format(now, "%Y-%m-%dT%H:%M:%SZ"));
-    }
-    if (why)
-        replace(&p->trouble, g_strdup(why));
-    pthread_mutex_unlock(&p->lock);
-    if (changes)
-        journal_event(p->config.events, why ? "disconnected: %s" : "connected to %s", why ? why : p->address);
-}
-
-static void note_topics(struct poller *p, const char *trouble)
-{
-    pthread_mutex_lock(&p->lock);
-    p->topics_ms = monotonic_ms();
-    if (!trouble || p->current_ms == 0)
-        p->current_ms = p->topics_ms;
-    replace(&p->address, reader_address(p->reader) ?: g_strdup(p->config.servers));
-    replace(&p->trouble, g_strdup(trouble));
-    pthread_mutex_unlock(&p->lock);
-}
-
-static void note_oldest_config(struct poller *p)
-{
-    int64_t oldest_ms = ages_oldest_ms(reader_ages(p->reader), monotonic_ms());
-    pthread_mutex_lock(&p->lock);
-    p->oldest_config_ms = oldest_ms;
-    pthread_mutex_unlock(&p->lock);
-}
-
-static void note_settings(struct poller *p, int64_t began_ms)
-{
-    note_oldest_config(p);
-    pthread_mutex_lock(&p->lock);
-    p->settings_ms = MAX(p->settings_ms, began_ms);
-    p->hides_topics = reader_hides_topics(p->reader);
-    pthread_mutex_unlock(&p->lock);
-}
-
-char *poller_status(struct poller *p)
-{
-    GString *line = g_string_new(NULL);
-    pthread_mutex_lock(&p->lock);
-    int64_t now = monotonic_ms();
-    if (p->lost_ms == NEVER)
-        g_string_printf(line, "connected %s since %s", p->address, p->since);
-    else
-        g_string_printf(line, "disconnected since %s", p->since);
-    if (p->trouble)
-        g_string_append_printf(line, ": %s", p->trouble);
-    g_string_append_printf(line, "; age of topics %d s, of settings %d s, of the oldest config %d s",
-            (int)((now - p->topics_ms) / 1000), (int)((now - p->settings_ms) / 1000),
-            (int)((now - p->oldest_config_ms) / 1000));
-    pthread_mutex_unlock(&p->lock);
-    return g_string_free(line, FALSE);
-}
-
-struct source_health poller_health(struct poller *p)
-{
-    pthread_mutex_lock(&p->lock);
-    struct source_health h = {.up = p->lost_ms == NEVER && !p->trouble,
-            .hides_topics = p->hides_topics,
-            .age_ms = monotonic_ms() - p->current_ms};
-    pthread_mutex_unlock(&p->lock);
-    return h;
-}
-
-static bool in_reach(struct store *store)
-{
-    struct poller *p = of(store);
-    pthread_mutex_lock(&p->lock);
-    bool recent = p->lost_ms > monotonic_ms() - EXPIRY_MS;
-    pthread_mutex_unlock(&p->lock);
-    return recent;
 }
 
 /* ---- reading ---- */
@@ -169,11 +78,11 @@ struct reading poller_read_parts(struct poller *p, const struct part *const *par
     if (r.err != 0) /* this round of settings is incomplete, so their age goes on counting */
         p->cycle_began = p->sweep_began = 0;
     if (!r.connected) {
-        set_connection(p, r.why);
+        status_set_connection(p, r.why);
         g_queue_clear_full(&p->sweep, part_free);
         p->sweep_due = monotonic_ms() + g_random_int_range(RECONNECT_MS / 2, RECONNECT_MS * 3 / 2);
     } else if (parts[0] == &all_topics) {
-        note_topics(p, r.why);
+        status_note_topics(p, r.why);
     }
     return r;
 }
@@ -214,9 +123,9 @@ static void poll_settings(struct poller *p)
     }
     struct reading r = read_next(p, &p->cycle, 1);
     if (p->cycle.length == 0)
-        note_settings(p, p->cycle_began);
+        status_note_settings(p, p->cycle_began);
     else
-        note_oldest_config(p);
+        status_note_oldest_config(p);
     p->settings_due = monotonic_ms() + schedule_settings_pause(&p->schedule, r.work_us, p->cycle_parts);
     g_free(r.why);
 }
@@ -258,11 +167,11 @@ static void step_sweep(struct poller *p)
     if (r.connected && r.err != 0 && p->settling.length > 0)
         journal_error(p->config.errors, r.err, "/.state/settled", "the tree may be stale: %s", r.why);
     if (r.connected && last) {
-        set_connection(p, NULL);
-        note_settings(p, p->sweep_began);
+        status_set_connection(p, NULL);
+        status_note_settings(p, p->sweep_began);
         malloc_trim(0);
     }
-    bool ends = r.connected ? last && !p->moving : !in_reach(&p->base);
+    bool ends = r.connected ? last && !p->moving : !status_in_reach(&p->base);
     if (ends)
         answer_all(&p->settling);
     g_free(r.why);
@@ -280,7 +189,7 @@ static struct reading read_everything(struct poller *p)
         r = read_next(p, &parts, SWEEP_BATCH);
     g_queue_clear_full(&parts, part_free);
     if (r.err == 0)
-        note_settings(p, began);
+        status_note_settings(p, began);
     return r;
 }
 
@@ -293,7 +202,8 @@ static void fail_job(struct job *job, const char *why)
  * for a timeout. A failed poll does not count: it may have been sent before the cluster came back. */
 static void note_stall(struct poller *p, const char *why)
 {
-    replace(&p->stall, g_strdup(why));
+    g_free(p->stall);
+    p->stall = g_strdup(why);
     p->stall_ms = monotonic_ms();
     for (struct job *job; (job = g_queue_pop_head(&p->jobs));)
         fail_job(job, why);
@@ -495,9 +405,9 @@ static int load(struct store *store, node_visitor *visit, void *arg, char **ret_
     if (rc < 0)
         return rc;
     g_autoptr(Bytes) moves = lookup_data(c->mirror, REASSIGN_PARTITIONS);
-    note_topics(p, bytes_error(moves) == ETIMEDOUT ? "the controller does not answer" : NULL);
-    note_settings(p, monotonic_ms());
-    set_connection(p, NULL);
+    status_note_topics(p, bytes_error(moves) == ETIMEDOUT ? "the controller does not answer" : NULL);
+    status_note_settings(p, monotonic_ms());
+    status_set_connection(p, NULL);
     p->topics_due = p->settings_due = c->refresh_ms > 0 ? monotonic_ms() + c->refresh_ms : NEVER;
     return 0;
 }
@@ -537,7 +447,7 @@ struct poller *poller_new(const struct poller_config *config)
             .start = start,
             .submit = submit,
             .usage = usage,
-            .in_reach = in_reach,
+            .in_reach = status_in_reach,
             .polled = true,
             .is_outdated = opens_is_outdated,
             .refresh = opens_refresh,

@@ -1,5 +1,5 @@
 #pragma once
-/* What poller.c and opens.c share. */
+/* What the files of the poller share. */
 #include <pthread.h>
 #include "controller/bootstrap/poller.h"
 #include "controller/bootstrap/schedule.h"
@@ -68,6 +68,15 @@ struct reading poller_read_parts(struct poller *p, const struct part *const *par
 void poller_poll_topics(struct poller *p);
 /* Gives the job to that thread, and waits for it until the deadline. */
 struct reading poller_await_job(struct poller *p, struct job job, int64_t deadline_ms);
+
+/* ---- status.c; for the poller's thread ---- */
+/* `why` is NULL if a broker responds. */
+void status_set_connection(struct poller *p, const char *why);
+void status_note_topics(struct poller *p, const char *trouble);
+void status_note_oldest_config(struct poller *p);
+void status_note_settings(struct poller *p, int64_t began_ms);
+/* For struct store_ops; any thread. */
+bool status_in_reach(struct store *store);
 
 /* ---- opens.c ---- */
 /* For struct store_ops. */
