@@ -8,10 +8,13 @@
 struct bytes bytes_denied = {.refs = 1, .data = ""};
 struct bytes bytes_unsupported = {.refs = 1, .data = ""};
 struct bytes bytes_unreachable = {.refs = 1, .data = ""};
+struct bytes bytes_unread = {.refs = 1, .data = ""};
 
 int bytes_error(const struct bytes *b)
 {
-    return b == &bytes_denied ? EACCES : b == &bytes_unsupported ? EOPNOTSUPP : b == &bytes_unreachable ? ETIMEDOUT : 0;
+    if (b == &bytes_unreachable || b == &bytes_unread)
+        return ETIMEDOUT;
+    return b == &bytes_denied ? EACCES : b == &bytes_unsupported ? EOPNOTSUPP : 0;
 }
 
 /* Larger data gets pages of its own, which go back to the system with it. malloc would keep them in the heap of each

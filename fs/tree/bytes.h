@@ -33,7 +33,9 @@ typedef struct bytes Bytes;
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(Bytes, bytes_unref)
 /* Placeholders for data that could not be read: empty, and known by their address. */
 extern struct bytes bytes_denied, bytes_unsupported, bytes_unreachable;
-/* EACCES, EOPNOTSUPP or ETIMEDOUT for those three; 0 for any other data and for NULL. */
+/* The placeholder for data that a polled store has yet to read (store_read_unread()). */
+extern struct bytes bytes_unread;
+/* Returns EACCES, EOPNOTSUPP or ETIMEDOUT for a placeholder, and 0 for any other data and for NULL. */
 int bytes_error(const struct bytes *b);
 /* Both null, or both not null and of the same content. */
 bool bytes_equal(const struct bytes *a, const struct bytes *b);

@@ -21,9 +21,9 @@ struct mirror {
     /* mirror_cover(): the node in the tree, and the znode, which is in no directory meanwhile. Each may be NULL. */
     struct znode *cover, *covered;
     int64_t covers; /* counts their changes, which must differ in their times */
-    /* mirror_load(): siblings come one after the other */
-    char *load_parent_path;
-    struct znode *load_parent;
+    /* The node that was loaded last, or NULL. The parent of the next one is mostly this node or one above it. */
+    struct znode *last_loaded;
+    GString *last_loaded_path;
     GMutex names_lock;      /* a leaf, also below `lock` */
     GHashTable *full_names; /* shortened file name -> znode name; only grows */
 };
@@ -45,6 +45,7 @@ struct mirror *mirror_new(bool (*always_directory)(void *arg, const char *path),
     m->root->ino = ROOT_INO;
     m->root->directory = true;
     m->next_ino = FIRST_INO;
+    m->last_loaded_path = g_string_new(NULL);
     return m;
 }
 
@@ -66,7 +67,7 @@ void mirror_free(struct mirror *m)
     pthread_rwlock_destroy(&m->lock);
     g_mutex_clear(&m->names_lock);
     g_hash_table_unref(m->full_names);
-    g_free(m->load_parent_path);
+    g_string_free(m->last_loaded_path, TRUE);
     g_free(m);
 }
 
@@ -123,8 +124,13 @@ static uint64_t take_ino(struct mirror *m)
     return ino;
 }
 
+static bool is_directory(const struct mirror *m, const char *path, const struct bytes *data)
+{
+    return !data || (m->always_directory && m->always_directory(m->arg, path));
+}
+
 /* Adds a node; the reference to `data` is taken over. */
-static struct znode *add(struct mirror *m, struct znode *parent, const char *path, struct bytes *data)
+static struct znode *add(struct mirror *m, struct znode *parent, const char *path, struct bytes *data, bool directory)
 {
     const char *name = path_name(path);
     size_t len = strlen(name);
@@ -133,7 +139,7 @@ static struct znode *add(struct mirror *m, struct znode *parent, const char *pat
     remember_if_shortened(m, name);
     n->hash = hash;
     n->ino = take_ino(m);
-    n->directory = !data || (m->always_directory && m->always_directory(m->arg, path));
+    n->directory = directory;
     index_insert(&m->index, n);
     directory_append(parent, n);
     atomic_fetch_add_explicit(&m->count, 1, memory_order_relaxed);
@@ -149,18 +155,20 @@ static void raise_zxid(struct mirror *m, int64_t zxid)
 static struct znode *load_parent_of(struct mirror *m, const char *path)
 {
     size_t len = (size_t)(path_name(path) - 1 - path);
-    if (!m->load_parent || strncmp(m->load_parent_path, path, len) != 0 || m->load_parent_path[len] != '\0') {
-        g_free(m->load_parent_path);
-        m->load_parent_path = g_strndup(path, len);
-        m->load_parent = find_parent(m, path);
-    }
-    return m->load_parent;
+    const char *last = m->last_loaded_path->str;
+    if (!m->last_loaded || strncmp(last, path, len) != 0 || (last[len] != '/' && last[len] != '\0'))
+        return find_parent(m, path);
+    struct znode *parent = m->last_loaded;
+    for (const char *rest = last + len; *rest; rest++)
+        if (*rest == '/')
+            parent = parent->parent;
+    return parent;
 }
 
-void mirror_load(void *mirror, const char *path, struct bytes *data, const struct zstat *stat)
+/* The caller holds the write lock. */
+static struct znode *load(
+        struct mirror *m, const char *path, struct bytes *data, const struct zstat *stat, bool directory)
 {
-    struct mirror *m = mirror;
-    pthread_rwlock_wrlock(&m->lock);
     struct znode *n = m->root;
     if (strcmp(path, "/") == 0) {
         bytes_unref(n->data);
@@ -172,12 +180,31 @@ void mirror_load(void *mirror, const char *path, struct bytes *data, const struc
             parent->directory = true;
             parent->parent->children->directories++;
         }
-        n = add(m, parent, path, bytes_ref(data));
+        n = m->last_loaded = add(m, parent, path, bytes_ref(data), directory);
+        g_string_assign(m->last_loaded_path, path);
         parent->changed_ms = MAX(parent->changed_ms, stat->ctime);
     }
     n->stat = *stat;
     n->changed_ms = MAX(n->changed_ms, stat->mtime);
     raise_zxid(m, MAX(stat->pzxid, MAX(stat->czxid, stat->mzxid)));
+    return n;
+}
+
+void mirror_load(void *mirror, const char *path, struct bytes *data, const struct zstat *stat)
+{
+    struct mirror *m = mirror;
+    pthread_rwlock_wrlock(&m->lock);
+    load(m, path, data, stat, is_directory(m, path, data));
+    pthread_rwlock_unlock(&m->lock);
+}
+
+void mirror_load_created(
+        struct mirror *m, const char *path, struct bytes *data, const struct zstat *stat, bool directory)
+{
+    pthread_rwlock_wrlock(&m->lock);
+    struct znode *parent = load(m, path, data, stat, directory)->parent;
+    parent->stat.cversion++;
+    parent->stat.pzxid = stat->czxid;
     pthread_rwlock_unlock(&m->lock);
 }
 
@@ -243,7 +270,7 @@ static void apply_created(struct mirror *m, const struct commit *c, struct chang
     if (parent == m->cover) /* a directory cannot be covered */
         end_cover(m, &(struct change){0});
     ch->parent_old_ino = become_directory(m, parent);
-    struct znode *n = add(m, parent, ch->path, bytes_ref(ch->data));
+    struct znode *n = add(m, parent, ch->path, bytes_ref(ch->data), is_directory(m, ch->path, ch->data));
     n->stat = ch->stat;
     n->changed_ms = ch->stat.mtime;
     ch->ino = n->ino;
@@ -316,7 +343,7 @@ static void begin_cover(struct mirror *m, struct znode *parent, struct change *c
         hide(m, m->cover->data, &m->cover->stat);
         return;
     }
-    m->cover = add(m, parent, ch->path, bytes_ref(ch->data));
+    m->cover = add(m, parent, ch->path, bytes_ref(ch->data), is_directory(m, ch->path, ch->data));
     ch->type = NODE_CREATED;
 }
 
@@ -351,7 +378,7 @@ void mirror_cover(struct mirror *m, struct commit *c)
 void mirror_apply(struct mirror *m, struct commit *c)
 {
     pthread_rwlock_wrlock(&m->lock);
-    m->load_parent = NULL;
+    m->last_loaded = NULL;
     for (size_t i = 0; i < c->n_changes; i++) {
         struct change *ch = &c->changes[i];
         if (m->cover && find(m, ch->path, strlen(ch->path)) == m->cover)

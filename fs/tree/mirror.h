@@ -16,6 +16,10 @@ struct mirror *mirror_new(bool (*always_directory)(void *arg, const char *path),
 void mirror_free(struct mirror *m);
 /* Before the feed starts: adds a node as the store has it. A visitor for store_load(). */
 void mirror_load(void *mirror, const char *path, struct bytes *data, const struct zstat *stat);
+/* Does the same, and counts the creation in the parent's stat, as a commit would. The caller knows whether the
+ * node is a directory, which saves the time of asking `always_directory`. */
+void mirror_load_created(
+        struct mirror *m, const char *path, struct bytes *data, const struct zstat *stat, bool directory);
 /* Applies a commit and fills in the inode numbers of its changes. Store thread. */
 void mirror_apply(struct mirror *m, struct commit *c);
 /* Makes the mount show other data for one file, whether the znode exists or not. The store's changes go on unseen
