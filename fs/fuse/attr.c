@@ -159,6 +159,8 @@ bool attr_lacks_backing_znode(struct mount *m, const struct inode *i)
  * still reveals an outage. */
 static double timeout_of_node(const struct mount *m, const struct inode *i)
 {
+    if (znode_data(i->node) == &bytes_unread) /* Each use of the node must reach the gate, which reads it. */
+        return 0;
     return i->type == INODE_DATA && i->stays ? LONG_TIMEOUT : m->longest;
 }
 

@@ -16,6 +16,7 @@
 #include "fs/tree/mirror.h"
 
 struct callers;
+struct first_reads;
 struct notifier;
 struct pending_list;
 struct progress;
@@ -63,15 +64,18 @@ struct mount {
     /* A second notifier, for unlisted.c. Its invalidations can block behind a request to a silent broker, and must not
      * delay those of `notifier`. */
     struct notifier *unlisted_notifier;
-    struct worker *planner;      /* for plans that wait for a server */
-    struct refresher *refresher; /* NULL unless the store is polled */
+    struct worker *planner;          /* for plans that wait for a server */
+    struct refresher *refresher;     /* NULL unless the store is polled */
+    struct first_reads *first_reads; /* likewise */
     struct pending_list *pending;
     struct progress *progress;
     struct prompts *prompts; /* NULL without config.terminal */
     struct waits *waits;     /* NULL if no change waits for its work */
     pthread_mutex_t feeding; /* held by mount_feed(); protects the end of `serving` */
-    pthread_t loop;          /* in mount_serve() */
-    pthread_mutex_t lock;    /* protects the members below */
+    pthread_mutex_t
+            handling;     /* held while a request is handled, so that first_read.c can stand in for the FUSE thread */
+    pthread_t loop;       /* in mount_serve() */
+    pthread_mutex_t lock; /* protects the members below */
     pthread_cond_t changed;
     bool stopping, looping;
     GHashTable *temporaries; /* temporary.h */

@@ -4,6 +4,7 @@
 #include <string.h>
 #include "fs/fuse/caller.h"
 #include "fs/fuse/callers/callers.h"
+#include "fs/fuse/first_read.h"
 #include "fs/fuse/name.h"
 #include "fs/fuse/refresher.h"
 #include "fs/fuse/refusal.h"
@@ -37,6 +38,11 @@ static bool is_allowed(struct mount *m, fuse_ino_t ino, const char *name)
     return allowed;
 }
 
+static bool is_unread(const struct znode *n)
+{
+    return znode_data(n) == &bytes_unread;
+}
+
 /* The errno if its content could not be read. `name`: of a child, which may be known all the same. */
 static int read_error(struct mount *m, fuse_ino_t ino, const char *name)
 {
@@ -46,7 +52,11 @@ static int read_error(struct mount *m, fuse_ino_t ino, const char *name)
     if (i && (i->type == INODE_NODE || i->type == INODE_DATA)) {
         const char *child = name && strlen(name) <= NAME_MAX_BYTES ? name_resolve(m->mirror, name, buf) : NULL;
         mirror_rdlock(m->mirror);
-        err = child && znode_child(m->mirror, i->node, child) ? 0 : bytes_error(znode_data(i->node));
+        const struct znode *found = child ? znode_child(m->mirror, i->node, child) : NULL;
+        if (!found)
+            err = bytes_error(znode_data(i->node));
+        else if (is_unread(found) && !znode_is_directory(found)) /* A lookup would show a wrong size. */
+            err = ETIMEDOUT;
         mirror_unlock(m->mirror);
     }
     inode_unref(i);
@@ -101,16 +111,70 @@ static bool refuses(fuse_req_t req, fuse_ino_t ino, const char *name, bool conte
     return err != 0;
 }
 
+/* Returns the node that must be read before a request about `n` and `name` is handled, or NULL. The caller holds the
+ * mirror's read lock. A request that waits can lock its directory, and `.state` must stay within reach. So nothing
+ * waits in the root. The kernel asks for the attributes of an unread directory before it uses it, and that request
+ * waits. */
+static struct znode *find_unread(struct mount *m, struct znode *n, const char *name)
+{
+    char buf[NAME_MAX_BYTES + 1];
+    if (is_unread(n))
+        return n;
+    if (!name || !znode_parent(n) || strlen(name) > NAME_MAX_BYTES)
+        return NULL;
+    if (strcmp(name, ALL_NAMES) == 0) { /* An unread directory may turn out not to exist. */
+        for (const struct znode *child = znode_next_child(n, 0); child; child = znode_next_child(n, znode_ino(child)))
+            if (is_unread(child) && znode_is_directory(child))
+                return n;
+        return NULL;
+    }
+    const char *resolved = name_resolve(m->mirror, name, buf);
+    struct znode *child = resolved ? znode_child(m->mirror, n, resolved) : NULL;
+    return child && is_unread(child) ? child : NULL;
+}
+
+/* Handles the request at once, or after the first reading of the node that it needs. */
+static void handle_when_read(fuse_req_t req, struct gated_request g)
+{
+    struct mount *m = mount_of(req);
+    struct inode *i = m->first_reads ? inode_get(m->inodes, g.ino) : NULL;
+    g_autofree char *path = NULL;
+    if (i && i->type == INODE_NODE) {
+        mirror_rdlock(m->mirror);
+        const struct znode *unread = inode_alive(i) ? find_unread(m, i->node, g.name) : NULL;
+        path = unread ? znode_path(unread) : NULL;
+        mirror_unlock(m->mirror);
+    }
+    inode_unref(i);
+    if (path)
+        first_reads_defer(m->first_reads, req, path, &g);
+    else
+        g.handle(req, &g);
+}
+
+static void lookup_if_known(fuse_req_t req, struct gated_request *g)
+{
+    if (is_virtual(req, g->ino) || !refuses(req, g->ino, g->name, true))
+        op_lookup(req, g->ino, g->name);
+}
+
 void gate_lookup(fuse_req_t req, fuse_ino_t parent, const char *name)
 {
-    if (is_virtual(req, parent) || !refuses(req, parent, name, true))
-        op_lookup(req, parent, name);
+    handle_when_read(req, (struct gated_request){.ino = parent, .name = name, .handle = lookup_if_known});
+}
+
+static void getattr_if_known(fuse_req_t req, struct gated_request *g)
+{
+    if (!refuses(req, g->ino, NULL, false))
+        op_getattr(req, g->ino, NULL);
 }
 
 void gate_getattr(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 {
-    if (is_virtual(req, ino) || !refuses(req, ino, NULL, false))
+    if (is_virtual(req, ino))
         op_getattr(req, ino, fi);
+    else
+        handle_when_read(req, (struct gated_request){.ino = ino, .handle = getattr_if_known});
 }
 
 void gate_readlink(fuse_req_t req, fuse_ino_t ino)
@@ -139,10 +203,15 @@ void gate_read(fuse_req_t req, fuse_ino_t ino, size_t size, off_t off, struct fu
 
 /* Some programs ignore a failed read of a directory, or repeat it without end. The root always opens, because programs
  * open it to reach `.state` during an outage. */
+static void opendir_if_known(fuse_req_t req, struct gated_request *g)
+{
+    if (!mount_of(req)->config.is_live || g->ino == FUSE_ROOT_ID || !refuses(req, g->ino, ALL_NAMES, true))
+        op_opendir(req, g->ino, &g->fi);
+}
+
 void gate_opendir(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 {
-    if (!mount_of(req)->config.is_live || ino == FUSE_ROOT_ID || !refuses(req, ino, ALL_NAMES, true))
-        op_opendir(req, ino, fi);
+    handle_when_read(req, (struct gated_request){ino, ALL_NAMES, *fi, opendir_if_known});
 }
 
 void gate_readdir(fuse_req_t req, fuse_ino_t ino, size_t size, off_t off, struct fuse_file_info *fi)

@@ -4,6 +4,9 @@
  * longer than its session, nothing but a few files of `.state` is (ETIMEDOUT); what an ACL hides never is (EACCES).
  * A stat in `.state` always is, so that `test -s` does not take an outage for an empty file. Changes need none of this:
  * the store answers them.
+ *
+ * A lookup, a stat and an open of a directory also wait for a node that the store has never read (first_read.h). The
+ * kernel gets no inode of such a file, so no other operation can meet one.
  */
 #include "fs/fuse/fusefs.h"
 

@@ -9,7 +9,7 @@ libcallers = static_library('callers', files(
 callers_dep = declare_dependency(link_with: libcallers, dependencies: tree_dep)
 
 libfusefs = static_library('fusefs', files(
-    'attr.c', 'browser.c', 'caller.c', 'computed.c', 'copy.c', 'edit.c', 'edit_plan.c', 'entry.c', 'gate.c',
+    'attr.c', 'browser.c', 'caller.c', 'computed.c', 'copy.c', 'edit.c', 'edit_plan.c', 'entry.c', 'first_read.c', 'gate.c',
     'guardian.c', 'handle.c', 'inode.c', 'invalidate.c', 'last.c', 'listing.c', 'listing_reply.c', 'mount.c',
     'mountpoint.c', 'notify.c', 'ops_attr.c', 'ops_dir.c', 'ops_file.c', 'ops_name.c', 'ops_poll.c', 'ops_xattr.c',
     'outage.c', 'pending.c', 'question.c', 'refresher.c', 'refusal.c', 'reply.c', 'snapshot.c', 'stamps.c',

@@ -14,6 +14,7 @@
 #include "fs/fuse/callers/callers.h"
 #include "fs/fuse/callers/temporary.h"
 #include "fs/fuse/edit.h"
+#include "fs/fuse/first_read.h"
 #include "fs/fuse/gate.h"
 #include "fs/fuse/mountpoint.h"
 #include "fs/fuse/notify.h"
@@ -116,6 +117,7 @@ static void mount_free(struct mount *m)
     waits_free(m->waits);
     worker_free(m->last);
     refresher_free(m->refresher);
+    first_reads_free(m->first_reads);
     notifier_free(m->notifier);
     notifier_free(m->unlisted_notifier);
     callers_free(m->callers);
@@ -127,6 +129,7 @@ static void mount_free(struct mount *m)
     progress_free(m->progress);
     pthread_mutex_destroy(&m->lock);
     pthread_mutex_destroy(&m->feeding);
+    pthread_mutex_destroy(&m->handling);
     pthread_cond_destroy(&m->changed);
     g_free((char *)m->config.source);
     g_free((char *)m->config.mountpoint);
@@ -154,15 +157,18 @@ int mount_new(const struct mount_config *config, const char *const *options, siz
      * attributes can be told in time (notify.h). */
     m->longest_name = waits || (is_polled && !config->read_only) ? 0 : m->longest;
     if (store_is_remote(m->config.store))
-        m->last = worker_new("last", last_answer, m->mirror);
-    if (is_polled)
+        m->last = worker_new("last", last_answer, m);
+    if (is_polled) {
         m->refresher = refresher_new(m);
+        m->first_reads = first_reads_new(m);
+    }
     m->planner = worker_new("planner", edits_plan, NULL);
     clock_gettime(CLOCK_REALTIME, &m->started);
     m->budget.max = MAX_ALL_STAGED;
     m->temps_budget.max = MAX_ALL_TEMPS;
     pthread_mutex_init(&m->lock, NULL);
     pthread_mutex_init(&m->feeding, NULL);
+    pthread_mutex_init(&m->handling, NULL);
     pthread_condattr_t attr;
     pthread_condattr_init(&attr);
     pthread_condattr_setclock(&attr, CLOCK_MONOTONIC); /* for mount_stop() */
@@ -356,8 +362,9 @@ static void finish(struct mount *m)
 }
 
 /* This is fuse_session_loop(), except that it notes for whom each request is handled. */
-static int handle_requests(struct fuse_session *session)
+static int handle_requests(struct mount *m)
 {
+    struct fuse_session *session = m->session;
     struct fuse_buf buffer = {0};
     int rc = 0;
     while (!fuse_session_exited(session)) {
@@ -368,7 +375,9 @@ static int handle_requests(struct fuse_session *session)
             break;
         const struct fuse_in_header *header = buffer.mem; /* Without write_buf, libfuse does not splice. */
         WORK_FOR(((struct requester){.exists = true, .pid = (pid_t)header->pid, .uid = header->uid}));
+        pthread_mutex_lock(&m->handling);
         fuse_session_process_buf(session, &buffer);
+        pthread_mutex_unlock(&m->handling);
     }
     free(buffer.mem);
     return rc < 0 && rc != -EINTR ? rc : 0;
@@ -385,7 +394,7 @@ int mount_serve(struct mount *m)
     int rc = notifier_start(m->notifier) ?: notifier_start(m->unlisted_notifier);
     if (rc == 0) {
         set_looping(m, true);
-        rc = handle_requests(m->session);
+        rc = handle_requests(m);
         set_looping(m, false);
     }
     /* After an unmount, a read of /dev/fuse fails with ENODEV, which libfuse takes as the normal end. If the unmount

@@ -191,7 +191,8 @@ static bool add_node(
     if (entry_size(l, name) > l->size - l->used)
         return false;
     struct fuse_entry_param e = {.attr_timeout = l->m->longest};
-    if (l->plus) {
+    /* An unread node is listed without attributes, so that the kernel has to look it up through the gate. */
+    if (l->plus && znode_data(n) != &bytes_unread) {
         struct inode *i = inode_lookup_node(l->m->inodes, n, type, path);
         e.ino = i->ino;
         e.entry_timeout = MIN(e.attr_timeout, longest_name_of(l->m, i));

@@ -61,7 +61,7 @@ void computed_reply_read(
 
 /* ---- last.c ---- */
 /* Answers the questions with the whole mirror as text. */
-void last_answer(void *mirror, GPtrArray *questions); /* for worker_new() */
+void last_answer(void *mount, GPtrArray *questions); /* for worker_new() */
 
 /* ---- question.c ---- */
 /* Puts a question to the policy. The query decides what the FUSE reply is: an entry, the attributes or the listing of

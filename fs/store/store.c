@@ -97,6 +97,11 @@ char *store_refresh(struct store *s, const char *path)
     return s->ops->refresh(s, path);
 }
 
+int store_read_unread(struct store *s, const char *path, int64_t asked_ms, char **ret_why)
+{
+    return s->ops->read_unread ? s->ops->read_unread(s, path, asked_ms, ret_why) : 0;
+}
+
 bool store_is_embedded(const struct store *s)
 {
     return s->ops->session_open != NULL;

@@ -101,6 +101,10 @@ bool store_is_outdated(struct store *s, const char *path);
 /* Reads such a node again, and blocks for a few seconds at most. Returns NULL, or a warning about the old copy, which
  * the caller frees. Only one thread may call this. */
 char *store_refresh(struct store *s, const char *path);
+/* Reads this node if it still has `bytes_unread`. For any other directory, it reads what a listing of the names needs,
+ * and for "/" the whole tree. It blocks as long as loading the store would have, counted from `asked_ms`, and returns 0
+ * or ETIMEDOUT with a reason. Any thread but the store's may call it. */
+int store_read_unread(struct store *s, const char *path, int64_t asked_ms, char **ret_why);
 
 /* Has it sessions to give, and does it check `op->czxid`? */
 bool store_is_embedded(const struct store *s);
@@ -120,6 +124,7 @@ struct store_ops {
     bool polled;
     bool (*is_outdated)(struct store *s, const char *path); /* NULL: no node is */
     char *(*refresh)(struct store *s, const char *path);
+    int (*read_unread)(struct store *s, const char *path, int64_t asked_ms, char **ret_why); /* may be NULL */
     void (*close)(struct store *s);
     /* of the embedded store; NULL elsewhere */
     int (*probe)(struct store *s, struct bytes **ret_copy, char **ret_why); /* `ret_copy` may be NULL */
