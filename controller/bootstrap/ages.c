@@ -4,9 +4,9 @@
 #include <string.h>
 #include "fs/tree/path.h"
 
-static const char *const directories[] = {"/config/topics", "/config/brokers", "/config/groups",
+const char *const settings_directories[] = {"/config/topics", "/config/brokers", "/config/groups",
         "/config/client-metrics", "/config/users", "/config/clients", "/config/ips", "/kafka-acl",
-        "/kafka-acl-extended"};
+        "/kafka-acl-extended", NULL};
 
 struct ages {
     pthread_mutex_t lock;
@@ -30,9 +30,9 @@ void ages_free(struct ages *a)
 
 const char *settings_directory_of(const char *path)
 {
-    for (size_t i = 0; i < G_N_ELEMENTS(directories); i++)
-        if (path_is_under(path, directories[i]) && strcmp(path, directories[i]) != 0)
-            return directories[i];
+    for (const char *const *directory = settings_directories; *directory; directory++)
+        if (path_is_under(path, *directory) && strcmp(path, *directory) != 0)
+            return *directory;
     return NULL;
 }
 

@@ -14,6 +14,8 @@ struct ages;
 struct ages *ages_new(void);
 void ages_free(struct ages *a);
 
+/* The directories of all configs, quotas and ACLs. NULL ends the list. */
+extern const char *const settings_directories[];
 /* Returns the directory of the settings that holds this file, such as /config/users or /kafka-acl. Returns NULL for a
  * path that is no config, quota or ACL file. */
 const char *settings_directory_of(const char *path);

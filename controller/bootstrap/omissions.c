@@ -35,9 +35,9 @@ void omission_note(struct reader *r, const char *subject, int err, const char *w
         g_hash_table_remove(r->omissions, subject);
     } else if (omission_of(r, subject) != read_errno(err)) {
         struct omission *o = g_new(struct omission, 1);
-        *o = (struct omission){g_strdup(subject), read_errno(err), g_strdup(why)};
+        *o = (struct omission){g_strdup(subject), read_errno(err), g_strdup(why), r->is_late};
         g_hash_table_replace(r->omissions, o->subject, o);
-        if (r->config.omitted)
+        if (r->config.omitted && !client_is_stopping(r->config.client))
             r->config.omitted(r->config.ctx, o);
     }
 }
@@ -66,7 +66,7 @@ GPtrArray *reader_omissions(const struct reader *r)
     GPtrArray *all = g_ptr_array_new_with_free_func(omission_free);
     for (guint i = 0; i < subjects->len; i++) {
         const struct omission *o = g_hash_table_lookup(r->omissions, subjects->pdata[i]);
-        const struct omission copy = {g_strdup(o->subject), o->err, g_strdup(o->why)};
+        const struct omission copy = {g_strdup(o->subject), o->err, g_strdup(o->why), o->is_late};
         g_ptr_array_add(all, g_memdup2(&copy, sizeof copy));
     }
     return all;

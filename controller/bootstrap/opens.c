@@ -46,20 +46,18 @@ static void add_topic(GPtrArray *parts, const char *topic)
 
 /* Takes the topics in the order of their names, as a glob does. A walk in another order needs no more requests, because
  * the topics that have just been read are left out. */
-static void add_next_topics(struct poller *p, const char *opened, GPtrArray *parts)
+static void add_next_topics(struct poller *p, const char *opened, GPtrArray *names)
 {
     g_autoptr(GPtrArray) topics = mirror_children(p->config.mirror, PART_TOPIC_CONFIGS);
     int64_t since_ms = monotonic_ms() - p->config.refresh_ms / 2; /* An older copy may expire during the walk. */
-    guint at = 0, added = 1;
+    guint at = 0;
     g_ptr_array_sort(topics, text_compare);
     g_ptr_array_find_with_equal_func(topics, opened, g_str_equal, &at);
-    for (guint i = 1; i < topics->len && added < p->read_ahead; i++) {
+    for (guint i = 1; i < topics->len && names->len < p->read_ahead; i++) {
         const char *topic = topics->pdata[(at + i) % topics->len];
         g_autofree char *path = path_join(PART_TOPIC_CONFIGS, topic);
-        if (was_read_since(p, path, since_ms))
-            continue;
-        add_topic(parts, topic);
-        added++;
+        if (!was_read_since(p, path, since_ms))
+            g_ptr_array_add(names, g_strdup(topic));
     }
 }
 
@@ -73,25 +71,34 @@ static void adjust_read_ahead(struct poller *p, int64_t took_ms)
         p->read_ahead = MIN(p->read_ahead * 2, MAX_READ_AHEAD);
 }
 
-static struct reading read_topic_configs(struct poller *p, const struct job *job)
+struct reading opens_read_configs(struct poller *p, const GPtrArray *topics)
 {
     g_autoptr(GPtrArray) parts = g_ptr_array_new_with_free_func(part_free);
+    for (guint i = 0; i < topics->len; i++)
+        add_topic(parts, topics->pdata[i]);
     /* Only Metadata is trusted to tell that a topic has been deleted, so that its file goes. */
     GHashTable *vanished = reader_vanished(p->reader);
-    if (g_hash_table_contains(vanished, path_name(job->path)))
+    if (g_hash_table_contains(vanished, topics->pdata[0]))
         poller_poll_topics(p);
     guint vanished_before = g_hash_table_size(vanished);
+    struct reading r = poller_read_parts(p, (const struct part *const *)parts->pdata, parts->len, /* current= */ false);
+    if (g_hash_table_size(vanished) > vanished_before)
+        poller_poll_topics(p);
+    return r;
+}
+
+static struct reading read_topic_configs(struct poller *p, const struct job *job)
+{
+    g_autoptr(GPtrArray) topics = g_ptr_array_new_with_free_func(g_free);
     int64_t began_ms = monotonic_ms();
     if (p->read_ahead == 0)
         p->read_ahead = MAX_READ_AHEAD;
-    add_topic(parts, path_name(job->path));
+    g_ptr_array_add(topics, g_strdup(path_name(job->path)));
     if (job->is_walk)
-        add_next_topics(p, path_name(job->path), parts);
-    struct reading r = poller_read_parts(p, (const struct part *const *)parts->pdata, parts->len, /* current= */ false);
+        add_next_topics(p, path_name(job->path), topics);
+    struct reading r = opens_read_configs(p, topics);
     if (job->is_walk && r.err == 0)
         adjust_read_ahead(p, monotonic_ms() - began_ms);
-    if (g_hash_table_size(vanished) > vanished_before)
-        poller_poll_topics(p);
     return r;
 }
 

@@ -13,7 +13,6 @@ enum {
     RECONNECT_MS = 1000,
     STALL_MS = 3000, /* a failed reading that took this long has waited for a timeout */
     MOVES_POLL_MS = 200,
-    POLL_SLICE = 100, /* topics in one DescribeConfigs request */
     SWEEP_SLICE = 200,
     SWEEP_BATCH = 10, /* parts whose requests are sent together; a write waits behind them */
 };
@@ -53,10 +52,12 @@ static void publish(void *poller, struct commit *commit)
 }
 
 /* An open need not wait for the parts that are read ahead. */
-static void wake_waiters(void *poller)
+static void note_part_read(void *poller)
 {
     struct poller *p = poller;
+    bool hides_topics = reader_hides_topics(p->reader);
     pthread_mutex_lock(&p->lock);
+    p->hides_topics = hides_topics;
     pthread_cond_broadcast(&p->changed);
     pthread_mutex_unlock(&p->lock);
 }
@@ -65,8 +66,13 @@ static void log_omission(void *poller, const struct omission *o)
 {
     const struct poller *p = poller;
     bool is_path = o->subject[0] == '/';
-    journal_error(p->config.errors, o->err == EHOSTDOWN ? ETIMEDOUT : o->err, is_path ? o->subject : "/",
-            "cannot read %s: %s", is_path ? "it" : o->subject, o->why);
+    const char *path = is_path ? o->subject : "/";
+    g_autofree char *text = g_strdup_printf("cannot read %s: %s", is_path ? "it" : o->subject, o->why);
+    /* The start of --run does not print what the cluster refuses or lacks, so its late readings do not either. */
+    if (o->is_late && (o->err == EACCES || o->err == EOPNOTSUPP))
+        journal_error_quietly(p->config.errors, o->err, path, text);
+    else
+        journal_error(p->config.errors, o->err == EHOSTDOWN ? ETIMEDOUT : o->err, path, "%s", text);
 }
 
 struct reading poller_read_parts(struct poller *p, const struct part *const *parts, guint n, bool current)
@@ -110,7 +116,8 @@ void poller_poll_topics(struct poller *p)
     mirror_get(p->config.mirror, "/brokers/ids", NULL, &after);
     if (after.pzxid != before.pzxid)
         g_free(read_part(p, &(struct part){.path = (char *)"/config/brokers"}, false).why);
-    p->topics_due = monotonic_ms() + schedule_topics_pause(&p->schedule, r.work_us);
+    if (p->config.refresh_ms > 0)
+        p->topics_due = monotonic_ms() + schedule_topics_pause(&p->schedule, r.work_us);
     g_free(r.why);
 }
 
@@ -164,7 +171,7 @@ static void step_sweep(struct poller *p)
     bool begins = p->sweep.length == 0;
     struct reading r = begins ? begin_sweep(p) : read_next(p, &p->sweep, SWEEP_BATCH);
     bool last = !begins && p->sweep.length == 0;
-    if (r.connected && r.err != 0 && p->settling.length > 0)
+    if (r.connected && r.err != 0 && p->settling.length > 0 && !client_is_stopping(p->config.client))
         journal_error(p->config.errors, r.err, "/.state/settled", "the tree may be stale: %s", r.why);
     if (r.connected && last) {
         status_set_connection(p, NULL);
@@ -229,6 +236,9 @@ static struct reading read_configs(struct poller *p, const GPtrArray *topics)
 
 static struct reading read_for_job(struct poller *p, const struct job *job)
 {
+    if (job->read_unread)
+        return job->read_unread(p, job);
+    p->first_opens = 0;
     if (job->wants_omissions) {
         pthread_mutex_lock(&p->lock);
         g_clear_pointer(&p->omissions, g_ptr_array_unref);
@@ -261,7 +271,7 @@ static void run_job(struct poller *p)
     /* Before the waiter wakes, so that it frees its own array. ThreadSanitizer cannot see GLib's reference counts. */
     g_clear_pointer(&topics, g_ptr_array_unref);
     pthread_mutex_lock(&p->lock);
-    if (r.err == ETIMEDOUT && monotonic_ms() - began >= STALL_MS && !job.is_open)
+    if (r.err == ETIMEDOUT && monotonic_ms() - began >= STALL_MS && !job.is_open && !job.read_unread)
         note_stall(p, r.why);
     if (p->running)
         *p->running = (struct job){.result = r, .done = true};
@@ -294,7 +304,9 @@ static step *next_step(const struct poller *p, int64_t *ret_due)
         *ret_due = p->sweep_due;
         return step_sweep;
     }
-    return *ret_due == p->topics_due ? poller_poll_topics : poll_settings;
+    if (*ret_due == p->topics_due)
+        return poller_poll_topics;
+    return p->awaits_first_poll ? p->first_poll : poll_settings;
 }
 
 /* Writers and polls take turns, so that neither starves. */
@@ -367,6 +379,16 @@ GPtrArray *poller_omissions(struct poller *p, int64_t deadline_ms)
     return omissions;
 }
 
+bool poller_await_first_poll(struct poller *p, int64_t deadline_ms)
+{
+    pthread_mutex_lock(&p->lock);
+    while (p->awaits_first_poll && wait_until(p, deadline_ms))
+        ;
+    bool has_ended = !p->awaits_first_poll;
+    pthread_mutex_unlock(&p->lock);
+    return has_ended;
+}
+
 bool poller_has_all_topics(struct poller *p)
 {
     return reader_has_all_topics(p->reader);
@@ -400,7 +422,7 @@ static int load(struct store *store, node_visitor *visit, void *arg, char **ret_
     struct poller *p = of(store);
     const struct poller_config *c = &p->config;
     const struct reader_config reader = {c->servers, c->origin, c->cluster_id, c->client, c->mirror, p, publish,
-            log_omission, c->scope, wake_waiters};
+            log_omission, c->scope, note_part_read, .defers_settings = p->first_poll != NULL};
     int rc = reader_open(&reader, &p->reader, ret_why);
     if (rc < 0)
         return rc;
@@ -409,6 +431,10 @@ static int load(struct store *store, node_visitor *visit, void *arg, char **ret_
     status_note_settings(p, monotonic_ms());
     status_set_connection(p, NULL);
     p->topics_due = p->settings_due = c->refresh_ms > 0 ? monotonic_ms() + c->refresh_ms : NEVER;
+    p->hides_topics = reader_hides_topics(p->reader);
+    p->awaits_first_poll = reader.defers_settings;
+    if (p->polls_at_once)
+        p->settings_due = monotonic_ms();
     return 0;
 }
 
@@ -454,7 +480,8 @@ struct poller *poller_new(const struct poller_config *config)
             .close = stop};
     struct poller *p = g_new(struct poller, 1);
     pthread_condattr_t monotonic;
-    *p = (struct poller){.base.ops = &ops,
+    *p = (struct poller){.base.ops = &p->ops,
+            .ops = ops,
             .config = *config,
             .schedule.refresh_ms = config->refresh_ms,
             .own_moves.entries = reassignment_list_new(),

@@ -23,6 +23,9 @@ struct poller_config {
 
 /* store_load() reads the cluster into the config's mirror. */
 struct poller *poller_new(const struct poller_config *config);
+/* Makes store_load() leave out the configs, quotas and ACLs. They are read when a request needs them, or with the first
+ * regular poll. With `polls_at_once`, that poll begins right after the start. */
+void poller_defer_settings(struct poller *p, bool polls_at_once);
 /* After store_close(). */
 void poller_free(struct poller *p);
 struct store *poller_store(struct poller *p);
@@ -32,6 +35,12 @@ struct store *poller_store(struct poller *p);
 struct reading poller_read(struct poller *p, const char *path, int64_t deadline_ms);
 /* The same for a part with `topics` (struct part). It may keep a reference to the array, which must own its names. */
 struct reading poller_read_some(struct poller *p, const char *path, GPtrArray *topics, int64_t deadline_ms);
+/* Reads the configs, quotas and ACLs of `needs` that are still unread. It waits as long as a start would, counted from
+ * `asked_ms`. The result is an error if no broker responds, or if a topic's config stays unread. Other parts that stay
+ * unread are no error, because the start goes on without them too. */
+struct reading poller_read_unread(struct poller *p, const struct scope *needs, int64_t asked_ms);
+/* Waits until the first poll of the settings has ended, and returns false at the deadline. */
+bool poller_await_first_poll(struct poller *p, int64_t deadline_ms);
 /* Works as reader_omissions() does, for one caller at a time. Returns NULL if the cluster does not respond. */
 GPtrArray *poller_omissions(struct poller *p, int64_t deadline_ms);
 /* `.state/settled` waits for these (struct move) from now on. */

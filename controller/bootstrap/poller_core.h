@@ -7,6 +7,8 @@
 
 #define NEVER INT64_MAX
 
+enum { POLL_SLICE = 100 }; /* how many topics a poll puts in one DescribeConfigs request */
+
 /* A call of poller_read(), or the open of a file. */
 struct job {
     const char *path;
@@ -14,6 +16,9 @@ struct job {
     /* For an open: the job is over once the file has been read at `since_ms` or later. */
     bool is_open, is_walk;
     bool wants_omissions; /* it reads nothing, and sets the poller's `omissions` */
+    /* Only a first reading (unread.c) has these: its function, and the parts (enum scope_part) that it needs. */
+    struct reading (*read_unread)(struct poller *p, const struct job *job);
+    unsigned unread;
     int64_t since_ms;
     struct reading result;
     bool done;
@@ -21,7 +26,10 @@ struct job {
 
 struct poller {
     struct store base;
+    struct store_ops ops;
     struct poller_config config;
+    void (*first_poll)(struct poller *p); /* does one step of it; NULL unless the start leaves out the settings */
+    bool polls_at_once;
     pthread_t thread;
     bool started;
 
@@ -32,9 +40,11 @@ struct poller {
     GQueue cycle, sweep; /* struct part: what is left of the periodic reading of settings, and of a sweep */
     guint cycle_parts;
     int64_t cycle_began, sweep_began;
-    GQueue settling;  /* struct txn: answered when the sweep ends */
-    bool moving;      /* but not while one of own_moves is pending */
-    guint read_ahead; /* how many configs of topics a walk gets at once; 0 before the first walk */
+    GQueue settling;        /* struct txn: answered when the sweep ends */
+    bool moving;            /* but not while one of own_moves is pending */
+    guint read_ahead;       /* how many configs of topics a walk gets at once; 0 before the first walk */
+    unsigned first_opens;   /* how many jobs in a row have been the first reading of a topic's config */
+    bool has_polled_others; /* The first poll has read all but the configs of topics. */
 
     /* For the one thread that calls store_refresh(). */
     struct {
@@ -57,7 +67,8 @@ struct poller {
     int64_t oldest_config_ms;
     int64_t current_ms; /* when the topics were last read without trouble */
     bool hides_topics;
-    bool is_silent; /* an open has waited in vain, or the last reading has found no broker */
+    bool awaits_first_poll; /* The start has left out the settings, and their first poll has not ended. */
+    bool is_silent;         /* an open has waited in vain, or the last reading has found no broker */
     char *address, *since, *trouble;
     GPtrArray *omissions; /* for poller_omissions() to take; may be NULL */
 };
@@ -86,3 +97,5 @@ char *opens_refresh(struct store *store, const char *path);
 bool opens_is_served(struct poller *p, const struct job *job);
 /* Does the job of an open, on the poller's thread. */
 struct reading opens_read(struct poller *p, const struct job *job);
+/* Reads the configs of these topics on that thread. The open of the first one need not wait for all of them. */
+struct reading opens_read_configs(struct poller *p, const GPtrArray *topics);

@@ -144,7 +144,7 @@ void send_acls(struct reader *r, const char *path, sent_requests *sent)
     Request *request = request_new(&DescribeAclsRequest_message, 0);
     struct acl_resource filter;
     bool one = acl_resource_of(path, &filter) && !strchr(filter.name, '%') && omission_of(r, "/kafka-acl") == 0;
-    if (!one)
+    if (!one || tree_is_unread(r->config.mirror, path))
         filter = (struct acl_resource){ACL_ANY, ACL_ANY, NULL};
     *(struct DescribeAclsRequest *)request->body = (struct DescribeAclsRequest){.ResourceTypeFilter = filter.type,
             .ResourceNameFilter = request_text(request, filter.name),

@@ -259,7 +259,11 @@ static int read_listed(struct reader *r, Request *list, int8_t type, const char 
     const struct ListConfigResourcesResponse *response = connection_wait(&r->connection, list);
     if (!response || request_check(list, response->ErrorCode, NULL) != 0) {
         bool is_older_release = list->err == EOPNOTSUPP && !request_is_withheld(list); /* It has no such configs. */
-        return is_older_release ? 0 : omit_subtree(r, top, list, ret_why);
+        if (!is_older_release)
+            return omit_subtree(r, top, list, ret_why);
+        if (tree_is_unread(r->config.mirror, top))
+            update_remove(&r->update, top);
+        return 0;
     }
     omission_note(r, top, 0, NULL);
     WIRE_FOREACH (resource, response->ConfigResources)

@@ -108,6 +108,32 @@ static void add_assignment(
         g_hash_table_add(r->known, GINT_TO_POINTER(*id));
 }
 
+/* With `loads`, the topic is new in the first reading, and its nodes need no commit. */
+static void set_states(struct reader *r, const Topic *t, const char *topic_path, bool loads)
+{
+    g_autoptr(GString) path = g_string_append(g_string_new(topic_path), "/partitions");
+    const gsize directory_len = path->len;
+    int32_t last = -1;
+    WIRE_FOREACH (p, t->Partitions) {
+        if (p->PartitionIndex <= last)
+            continue;
+        if (loads && last < 0)
+            update_load(&r->update, path->str, NULL, /* is_directory= */ true);
+        last = p->PartitionIndex;
+        json_append_int(g_string_append_c(g_string_truncate(path, directory_len), '/'), p->PartitionIndex);
+        if (loads)
+            update_load(&r->update, path->str, NULL, /* is_directory= */ true);
+        g_string_append(path, "/state");
+        g_autoptr(BrokerIds) isr = IDS(p->IsrNodes);
+        int32_t leader = p->ErrorCode == KERR_LEADER_NOT_AVAILABLE ? LEADER_NONE : p->LeaderId;
+        const struct leader_and_isr l = {.leader = leader, .leader_epoch = MAX(p->LeaderEpoch, 0), .isr = isr};
+        if (loads)
+            update_load(&r->update, path->str, leader_and_isr_encode(&l), /* is_directory= */ false);
+        else
+            update_set(&r->update, path->str, leader_and_isr_encode(&l));
+    }
+}
+
 static void set_topic(struct reader *r, const Topic *t, bool fresh_moves)
 {
     g_autofree char *path = path_join(PART_TOPICS, t->Name);
@@ -121,11 +147,6 @@ static void set_topic(struct reader *r, const Topic *t, bool fresh_moves)
     WIRE_FOREACH (p, t->Partitions) {
         if (p->PartitionIndex < 0 || topic_assignment_find(a, p->PartitionIndex))
             continue;
-        g_autofree char *state = g_strdup_printf("%s/partitions/%d/state", path, p->PartitionIndex);
-        g_autoptr(BrokerIds) isr = IDS(p->IsrNodes);
-        int32_t leader = p->ErrorCode == KERR_LEADER_NOT_AVAILABLE ? LEADER_NONE : p->LeaderId;
-        const struct leader_and_isr l = {.leader = leader, .leader_epoch = MAX(p->LeaderEpoch, 0), .isr = isr};
-        update_set(&r->update, state, leader_and_isr_encode(&l));
         add_assignment(r, t, p, fresh_moves, a);
         if (p->ErrorCode == KERR_LISTENER_NOT_FOUND)
             omission_note(r, "some leaders", EOPNOTSUPP, "they lack this listener, and are shown as -1");
@@ -133,7 +154,12 @@ static void set_topic(struct reader *r, const Topic *t, bool fresh_moves)
             omission_note(r, "the replicas of some partitions", EOPNOTSUPP,
                     "the cluster does not list them, so [] in an assignment or ISR means unknown");
     }
-    update_set(&r->update, path, topic_assignment_encode(a));
+    bool loads = !r->loaded && !mirror_exists(r->config.mirror, path);
+    if (loads)
+        update_load(&r->update, path, topic_assignment_encode(a), /* is_directory= */ true);
+    else
+        update_set(&r->update, path, topic_assignment_encode(a));
+    set_states(r, t, path, loads);
 }
 
 /* Is the mirror's topic deleted, or replaced by another of its name? A directory made with mkdir is neither. */
@@ -299,6 +325,8 @@ static Request *ask_configs(struct reader *r, const struct MetadataResponse *m, 
 {
     const char *names[TOPICS_PER_COMMIT];
     guint n = 0;
+    if (r->skips_configs && !only)
+        return NULL;
     for (int32_t i = from; i < MIN(m->Topics.n, from + TOPICS_PER_COMMIT); i++) {
         const Topic *t = &m->Topics.items[i];
         g_autofree char *path = is_described(t) ? path_join(PART_TOPIC_CONFIGS, t->Name) : NULL;

@@ -46,6 +46,13 @@ void reader_list_settings(const struct reader *r, guint slice, GQueue *parts)
         g_queue_push_tail(parts, part_new(settings[i].part.path));
 }
 
+void reader_list_unread(const struct reader *r, unsigned parts, GPtrArray *ret)
+{
+    for (size_t i = 0; i < G_N_ELEMENTS(settings); i++)
+        if ((parts & settings[i].scope) && tree_is_unread(r->config.mirror, settings[i].part.path))
+            g_ptr_array_add(ret, (struct part *)&settings[i].part);
+}
+
 struct ages *reader_ages(const struct reader *r)
 {
     return r->ages;
@@ -81,7 +88,7 @@ bool reader_has_all_topics(const struct reader *r)
 
 bool reader_hides_topics(const struct reader *r)
 {
-    return r->hides_topics;
+    return r->hides_topics || tree_is_unread(r->config.mirror, "/kafka-acl");
 }
 
 char *reader_address(const struct reader *r)
@@ -147,11 +154,30 @@ static int load_scope(struct reader *r, const struct scope *scope, char **ret_wh
     return err;
 }
 
+/* A topic that appears later is read with its config, as in any mount. */
+static int load_without_settings(struct reader *r, char **ret_why)
+{
+    int err = load_scope(r, &(struct scope){.parts = SCOPE_TOPICS}, ret_why);
+    if (err != 0)
+        return err;
+    g_autoptr(GPtrArray) topics = mirror_children(r->config.mirror, PART_TOPICS);
+    for (guint i = 0; i < topics->len; i++) {
+        g_autofree char *path = path_join(PART_TOPIC_CONFIGS, topics->pdata[i]);
+        update_load(&r->update, path, bytes_ref(&bytes_unread), /* is_directory= */ false);
+    }
+    for (const char *const *directory = settings_directories; *directory; directory++)
+        if (strcmp(*directory, PART_TOPIC_CONFIGS) != 0)
+            update_set(&r->update, *directory, bytes_ref(&bytes_unread));
+    update_publish_unread(&r->update);
+    r->skips_configs = false;
+    return 0;
+}
+
 int reader_open(const struct reader_config *config, struct reader **ret, char **ret_why)
 {
     struct reader *r = *ret = g_new0(struct reader, 1);
     r->config = *config;
-    r->update = (struct update){config->mirror, node_table_new(), config->publish, config->ctx};
+    r->update = (struct update){config->mirror, node_table_new(), config->publish, .ctx = config->ctx};
     r->omissions = omissions_new();
     r->ages = ages_new();
     r->just_read = g_ptr_array_new_with_free_func(g_free);
@@ -159,7 +185,9 @@ int reader_open(const struct reader_config *config, struct reader **ret, char **
     r->vanished = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     int err = connection_init(
             &r->connection, config->client, config->servers, config->origin, config->cluster_id, ret_why);
-    if (err == 0)
+    if (err == 0 && config->defers_settings)
+        err = load_without_settings(r, ret_why);
+    else if (err == 0)
         err = load_scope(r, config->scope ? config->scope : &(struct scope){.parts = SCOPE_ALL}, ret_why);
     r->loaded = true;
     return -err;

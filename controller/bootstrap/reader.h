@@ -23,6 +23,7 @@ struct omission {
     char *subject; /* usually a path */
     int err;       /* EACCES, EOPNOTSUPP, ETIMEDOUT, or EHOSTDOWN for a dead broker's settings */
     char *why;
+    bool is_late; /* It was found by a first reading that the start had left out. */
 };
 
 /* These subjects are no paths. */
@@ -41,6 +42,7 @@ struct reader_config {
     void (*omitted)(void *ctx, const struct omission *o); /* once for each cause; may be NULL */
     const struct scope *scope;                            /* borrowed; NULL: everything */
     void (*part_read)(void *ctx);                         /* after the mirror and the ages show a part; may be NULL */
+    bool defers_settings; /* Without a scope: configs, quotas and ACLs get `bytes_unread` instead of their values. */
 };
 
 #define PART_TOPICS "/brokers/topics"
@@ -66,11 +68,14 @@ struct ages *reader_ages(const struct reader *r);
 GHashTable *reader_vanished(const struct reader *r);
 /* Adds all parts (struct part) but PART_TOPICS, with up to `slice` topics in each. */
 void reader_list_settings(const struct reader *r, guint slice, GQueue *parts);
+/* Adds the parts (struct part) among `parts` (enum scope_part) that are still unread, except the configs of topics. Any
+ * thread may call this. */
+void reader_list_unread(const struct reader *r, unsigned parts, GPtrArray *ret);
 /* Applies creations and removals to the mirror alone. */
 void reader_apply(struct reader *r, struct txn *txn);
 /* Have all topics been read at least once? Any thread. */
 bool reader_has_all_topics(const struct reader *r);
-/* May the cluster have topics that this user cannot see? */
+/* May the cluster have topics that this user cannot see? That is possible as long as the ACLs are unread. */
 bool reader_hides_topics(const struct reader *r);
 /* HOST:PORT of the broker that is read, to be freed; NULL: there is none. */
 char *reader_address(const struct reader *r);

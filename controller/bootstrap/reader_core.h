@@ -27,6 +27,7 @@ struct reader {
     bool controller_is_silent; /* when it was last asked */
     bool skips_configs;        /* The scope needs no config of a topic that it does not name. */
     bool wants_names;          /* The scope needs nothing but the names of the topics. */
+    bool is_late;              /* The part that is being read was left out by the start. */
     atomic_bool has_all_topics;
     bool loaded; /* the first reading is complete */
 };

@@ -39,7 +39,14 @@ static bool needs_moves(const char *path)
     return !path_is_under(path, "/config") && !g_str_has_prefix(path, "/kafka-acl");
 }
 
-static struct part_reading classify(const struct part *p)
+static bool is_unread(const struct reader *r, const struct part *p)
+{
+    g_autofree char *of_topic = p->topics && p->topics->len > 0 ? path_join(p->path, p->topics->pdata[0]) : NULL;
+    return tree_is_unread(r->config.mirror, of_topic ? of_topic : p->path);
+}
+
+/* An unread directory is read as a whole, so that it never has only some of its files. */
+static struct part_reading classify(const struct reader *r, const struct part *p)
 {
     g_autofree char *name = path_component(p->path, 2);
     bool names_topic = path_is_under(p->path, PART_TOPICS) || path_is_under(p->path, PART_TOPIC_CONFIGS);
@@ -50,7 +57,8 @@ static struct part_reading classify(const struct part *p)
     if (names_topic || needs_moves(p->path))
         return (struct part_reading){.part = p, .kind = OF_TOPICS};
     if (path_is_under(p->path, "/config/brokers"))
-        return (struct part_reading){.part = p, .kind = OF_BROKERS, .name = g_steal_pointer(&name)};
+        return (struct part_reading){
+                .part = p, .kind = OF_BROKERS, .name = is_unread(r, p) ? NULL : g_steal_pointer(&name)};
     if (path_is_under(p->path, "/config/groups") || path_is_under(p->path, "/config/client-metrics"))
         return (struct part_reading){.part = p, .kind = OF_LISTED};
     return (struct part_reading){.part = p, .kind = path_is_under(p->path, "/config") ? OF_QUOTAS : OF_ACLS};
@@ -164,7 +172,9 @@ static void read_parts(struct batch *b, struct reading *ret)
     send_parts(b);
     for (const struct part_reading *p = b->parts; p < b->parts + b->n; p++) {
         g_autofree char *why = NULL;
+        b->reader->is_late = is_unread(b->reader, p->part);
         int err = read_part(b->reader, p, &why);
+        b->reader->is_late = false;
         publish_part(b->reader, p->sent_ms);
         if (err == ETIMEDOUT && needs_moves(p->part->path)) /* only Metadata is required */
             ret->connected = false;
@@ -319,7 +329,7 @@ struct reading reader_read(struct reader *r, const struct part *const *parts, gu
     g_autofree struct part_reading *readings = g_new(struct part_reading, n);
     struct batch b = {.reader = r, .parts = readings, .n = n, .current = current};
     for (guint i = 0; i < n; i++) {
-        readings[i] = classify(parts[i]);
+        readings[i] = classify(r, parts[i]);
         b.needs_moves |= needs_moves(parts[i]->path) && !parts[i]->topics;
     }
     struct reading ret = read_once(&b);

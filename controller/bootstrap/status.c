@@ -1,5 +1,6 @@
 /* Whether the poller is connected, and how old its data is. */
 #include "controller/bootstrap/poller_core.h"
+#include "controller/client/client.h"
 
 /* The last tree is shown for this long without a connection, as for a ZooKeeper session. */
 enum { EXPIRY_MS = 18000 };
@@ -13,8 +14,9 @@ static void replace(char **text, char *with)
 void status_set_connection(struct poller *p, const char *why)
 {
     g_autoptr(GDateTime) now = g_date_time_new_now_utc();
+    bool is_ending = client_is_stopping(p->config.client);
     pthread_mutex_lock(&p->lock);
-    bool changes = !p->closing && (!p->since || !why != (p->lost_ms == NEVER));
+    bool changes = !is_ending && !p->closing && (!p->since || !why != (p->lost_ms == NEVER));
     if (changes) {
         p->lost_ms = why ? monotonic_ms() : NEVER;
         replace(&p->since, g_date_time_format(now, "%Y-%m-%dT%H:%M:%SZ"));
@@ -50,7 +52,6 @@ void status_note_settings(struct poller *p, int64_t began_ms)
     status_note_oldest_config(p);
     pthread_mutex_lock(&p->lock);
     p->settings_ms = MAX(p->settings_ms, began_ms);
-    p->hides_topics = reader_hides_topics(p->reader);
     pthread_mutex_unlock(&p->lock);
 }
 

@@ -127,6 +127,14 @@ void client_ask(struct client *c, struct client_question *q)
     (void)ignored;
 }
 
+bool client_is_stopping(struct client *c)
+{
+    pthread_mutex_lock(&c->lock);
+    bool stopping = c->stopping;
+    pthread_mutex_unlock(&c->lock);
+    return stopping;
+}
+
 char *client_user(struct client *c)
 {
     return peer_context_user(&c->context);
@@ -170,9 +178,14 @@ bool client_has_reached_a_broker(const struct client *c)
     return c->context.has_greeted;
 }
 
+bool client_may_gain_by_waiting(const struct client *c)
+{
+    return c->context.timed_out && !c->context.refused;
+}
+
 bool client_become_patient(struct client *c)
 {
-    return c->context.timed_out && !c->context.refused && !atomic_exchange(&c->context.timeouts.patient, true);
+    return client_may_gain_by_waiting(c) && !atomic_exchange(&c->context.timeouts.patient, true);
 }
 
 /* ---- where ---- */

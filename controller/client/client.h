@@ -122,6 +122,8 @@ int client_new(const struct client_config *config, struct client **ret, char **r
 void client_report_to(struct client *c, struct journal *errors);
 /* Answers whoever still waits; blocks for a moment. What is asked afterwards is answered at once. Accepts NULL. */
 void client_stop(struct client *c);
+/* Returns whether client_stop() has been called. Nobody waits for a reading then, so its failure needs no report. */
+bool client_is_stopping(struct client *c);
 void client_free(struct client *c); /* accepts NULL */
 
 /* PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL. */
@@ -140,8 +142,10 @@ bool client_awaits_slow_responses(const struct client *c);
 /* Returns the longest timeout that the properties file sets, or 0. Any thread may call these two. */
 int client_longest_timeout_ms(const struct client *c);
 bool client_has_reached_a_broker(const struct client *c);
-/* From now on brokers are waited for as long as Kafka's clients do. False, and nothing changes, if that cannot help:
- * no wait has been cut short, or a login was refused. Any thread. */
+/* Returns whether a wait for a broker has been cut short, and no login was refused. Any thread may call this. */
+bool client_may_gain_by_waiting(const struct client *c);
+/* From now on brokers are waited for as long as Kafka's clients do. False, and nothing changes, if that cannot help.
+ * Any thread. */
 bool client_become_patient(struct client *c);
 /* The endpoint at which a broker is to be asked. NULL, with one line: there is none. Any thread. */
 const struct broker_endpoint *client_endpoint(

@@ -177,6 +177,8 @@ static int open_mount(
             .errors = mount->errors,
             .store = *config,
     });
+    if (s->defers_settings)
+        poller_defer_settings(m->poller, s->polls_at_once);
     m->client = mount->client;
     s->store = poller_store(m->poller);
     s->poller = m->poller;

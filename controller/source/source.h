@@ -53,6 +53,8 @@ struct source {
     char *origin;                    /* "KEY in FILE", if the name is from there; else NULL */
     const char *cluster_dir;         /* has the brokers' properties files; NULL unless it hosts brokers */
     const struct scope *scope;       /* may be set before source_open(): only this is needed, and only once */
+    bool defers_settings;            /* may be set likewise: kafka:// reads configs, quotas and ACLs after the start */
+    bool polls_at_once;              /* with `defers_settings`: it begins to read them before anybody asks */
     struct store *store;             /* set by source_open() */
     const struct executor *executor; /* set by source_open() for zk:// (controller/admin/executor.h) */
     struct poller *poller;           /* set by source_open() for kafka:// */
