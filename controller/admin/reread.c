@@ -4,6 +4,7 @@
 #include "controller/bootstrap/poller.h"
 #include "controller/kafka/lookup.h"
 #include "fs/base/clock.h"
+#include "fs/tree/path.h"
 
 enum {
     SHOW_MS = 10000,
@@ -12,14 +13,69 @@ enum {
     SHOW_CONFIRMED_MS = 1000,
 };
 
+static bool refuse_if_unknown(int err, const char *why, struct plan *plan)
+{
+    if (err != 0)
+        plan_refuse(plan, err, "nothing was sent, because the current state is unknown: %s", why);
+    return err == 0;
+}
+
 bool admin_reread(const struct admin *a, const char *path, struct plan *plan)
 {
     g_autofree char *why = NULL;
     write_prepare_connections(a);
     int err = query_reread(a->write->query, path, &why);
-    if (err != 0)
-        plan_refuse(plan, err, "nothing was sent, because the current state is unknown: %s", why);
-    return err == 0;
+    return refuse_if_unknown(err, why, plan);
+}
+
+enum { ITS_TOPICS_CONFIG = SCOPE_ALL + 1 };
+
+/* Says which configs, quotas and ACLs a write takes from the tree. The first row that matches counts, and a write to
+ * any other path waits for all of them. A held write is planned again with its own path when it is confirmed. */
+static const struct {
+    const char *pattern;
+    unsigned parts;
+} write_needs[] = {
+        {"/.state/admin/create_topics", SCOPE_BROKER_CONFIGS},
+        {"/.state/admin/max_moves", 0},
+        {"/.state/admin/throttle", 0},
+        {"/.state/confirm", 0},
+        {"/.state/groups/**", 0},
+        {"/.state/held/**", 0},
+        {"/admin/delete_topics/*", ITS_TOPICS_CONFIG | SCOPE_BROKER_CONFIGS},
+        {"/admin/preferred_replica_election", 0},
+        {REASSIGN_PARTITIONS, SCOPE_TOPIC_CONFIGS | SCOPE_BROKER_CONFIGS},
+        {"/brokers/topics/**", ITS_TOPICS_CONFIG | SCOPE_BROKER_CONFIGS},
+        {"/config/changes/*", 0},
+        {"/config/clients/**", SCOPE_QUOTAS},
+        {"/config/ips/**", SCOPE_QUOTAS},
+        {"/config/topics/*", ITS_TOPICS_CONFIG | SCOPE_BROKER_CONFIGS},
+        {"/config/users/**", SCOPE_QUOTAS},
+        {"/kafka-acl/**", SCOPE_ACLS},
+        {"/kafka-acl-extended/**", SCOPE_ACLS},
+};
+
+static unsigned needs_of(const char *path)
+{
+    for (size_t i = 0; i < G_N_ELEMENTS(write_needs); i++)
+        if (path_matches(path, write_needs[i].pattern))
+            return write_needs[i].parts;
+    return SCOPE_ALL;
+}
+
+bool admin_read_needs(const struct admin *a, const char *path, struct plan *plan)
+{
+    if (!admin_kind(a).polled)
+        return true;
+    unsigned parts = needs_of(path);
+    __attribute__((cleanup(scope_clear))) struct scope needs = {.parts = parts & SCOPE_ALL};
+    if (parts & ITS_TOPICS_CONFIG) {
+        g_autofree char *topic = path_component(path, 2), *config = path_join(PART_TOPIC_CONFIGS, topic);
+        scope_add_path(&needs, config);
+    }
+    g_autofree char *why = NULL;
+    int err = query_read_unread(a->write->query, &needs, &why);
+    return refuse_if_unknown(err, why, plan);
 }
 
 bool tree_node_reread(const struct admin *a, const char *path, struct tree_node *ret, struct plan *plan)

@@ -4,6 +4,9 @@
 
 /* Polls the part of the tree with `path`, once per write. If that fails, it refuses the plan and returns false. */
 bool admin_reread(const struct admin *a, const char *path, struct plan *plan);
+/* Reads the configs, quotas and ACLs that a write to `path` takes from the tree, if the start of --run has left them
+ * out. If no broker responds, it refuses the plan and returns false. */
+bool admin_read_needs(const struct admin *a, const char *path, struct plan *plan);
 /* Reads one node from the tree, and polls it first on kafka://. `ret->shown` is the value from before the poll. Returns
  * false if it has refused the plan. */
 bool tree_node_reread(const struct admin *a, const char *path, struct tree_node *ret, struct plan *plan);

@@ -349,6 +349,8 @@ static bool refuse_during_migration(const struct actions *a, struct plan *ret)
 
 static void plan_for_source(const struct actions *a, const struct request *request, struct plan *ret)
 {
+    if (!polled_rules_read_needs(&a->admin, request, ret))
+        return;
     if (polled_rules_begin(a, request, ret) || refuse_during_migration(a, ret))
         return;
     if (admin_kind(&a->admin).live &&
@@ -379,6 +381,8 @@ static void plan_state_write(const struct actions *a, const struct request *r, s
     static const struct state_operations none;
     bool has_brokers = a->admin.readers->reader != NULL;
     const struct state_operations *operations = has_brokers ? &path_row_of(r->path)->state : &none;
+    if (!polled_rules_read_needs(&a->admin, r, ret))
+        return;
     g_autoptr(Bytes) text = r->value ? written_text_clean(r->value) : NULL;
     if (text && strlen(text->data) != text->len)
         plan_refuse_with(ret, EINVAL,

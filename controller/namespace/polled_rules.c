@@ -37,6 +37,15 @@ static void refuse_with_advice(const struct admin *a, const char *path, struct p
                 area == AREA_CONFIG ? "kafka-configs.sh" : "Kafka's own tools");
 }
 
+bool polled_rules_read_needs(const struct admin *a, const struct request *r, struct plan *ret)
+{
+    const char *path = r->new_path ? r->new_path : r->path;
+    const struct path_row *row = path_row_of(path);
+    /* Any other write is refused without a request, on a thread that must not wait. */
+    bool reaches_operation = row->area != AREA_NONE || (row->flags & PATH_PLANNED);
+    return !reaches_operation || admin_read_needs(a, path, ret);
+}
+
 bool polled_rules_begin(const struct actions *actions, const struct request *r, struct plan *ret)
 {
     const struct admin *a = &actions->admin;

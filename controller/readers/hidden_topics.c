@@ -2,8 +2,10 @@
 
 #include <errno.h>
 #include <string.h>
+#include "controller/bootstrap/scope.h"
 #include "controller/kafka/acl.h"
 #include "controller/readers/live.h"
+#include "controller/readers/reread.h"
 #include "fs/base/text.h"
 
 #define NEEDS_DESCRIBE "topics may be hidden: this user needs the Describe permission on all topics"
@@ -60,6 +62,7 @@ enum topic_access check_topic_access(struct query *q)
         query_fail(q, EACCES, NEEDS_DESCRIBE);
     if (q->failure.err != 0)
         return TOPICS_MAY_BE_HIDDEN;
+    query_read_unread(q, &(struct scope){.parts = SCOPE_ACLS}, NULL);
     /* Brokers log each DescribeAcls that they refuse, so it is not repeated if the poller has met a refusal. */
     g_autoptr(Bytes) polled = lookup_data(q->tree, "/kafka-acl");
     if (bytes_error(polled) == EACCES)

@@ -100,6 +100,8 @@ void query_log(struct query *q, int err, const char *fmt, ...)
     /* A stat is quiet, but still writes its warnings: the read that follows reuses its text, and runs no query. */
     if (err != 0 && q->quiet)
         return;
+    if (q->readers->config.client && client_is_stopping(q->readers->config.client))
+        return;
     va_list args;
     va_start(args, fmt);
     if (err == 0 && q->warnings)

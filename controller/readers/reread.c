@@ -60,6 +60,19 @@ int query_reread_topic_configs(struct query *q, GPtrArray *topics, char **ret_wh
     return err;
 }
 
+int query_read_unread(struct query *q, const struct scope *needs, char **ret_why)
+{
+    struct poller *poller = q->readers->config.poller;
+    if (!poller)
+        return 0;
+    int64_t began_ms = monotonic_ms();
+    struct reading r = poller_read_unread(poller, needs, began_ms);
+    g_autofree char *why = r.why;
+    if (q->deadline_ms != 0)
+        q->deadline_ms += monotonic_ms() - began_ms;
+    return r.connected ? 0 : explain(ETIMEDOUT, ret_why, "%s", why);
+}
+
 bool query_is_outdated(const struct query *q, const char *path)
 {
     return store_is_outdated(poller_store(q->readers->config.poller), path);

@@ -12,6 +12,11 @@ enum { OPERATION_MS = 28000 };
 int query_reread(struct query *q, const char *path, char **ret_why);
 /* Polls the configs of these topics, at every call. The array must own the names. The tree must be a polled one. */
 int query_reread_topic_configs(struct query *q, GPtrArray *topics, char **ret_why);
+struct scope;
+/* Reads the configs, quotas and ACLs of `needs` that a polled tree has not read yet, as after the start of --run. The
+ * query's deadline moves by the time that this takes. It fails only if no broker responds. A node that cannot be read
+ * for another reason keeps its placeholder, as in any mount. */
+int query_read_unread(struct query *q, const struct scope *needs, char **ret_why);
 /* Returns whether an open of this file would poll it again. The tree must be a polled one. */
 bool query_is_outdated(const struct query *q, const char *path);
 /* Reads all topics into a polled tree that has only some (bootstrap/scope.h), and returns true if it has done so. If

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/readers/inventory.h"
+#include "controller/readers/reread.h"
 #include "controller/state/hosted_survey.h"
 #include "controller/state/listed.h"
 #include "controller/state/sharing.h"
@@ -100,6 +101,11 @@ static struct place find_place(struct state_file *f)
     return at;
 }
 
+static unsigned scope_of(const struct state_row *row)
+{
+    return row->scope != 0 ? row->scope : SCOPE_ALL;
+}
+
 /* A directory without a row of its own lists fixed names, or the things of the row below it. */
 void state_add_tree_needs(struct scope *scope, const char *path)
 {
@@ -111,7 +117,7 @@ void state_add_tree_needs(struct scope *scope, const char *path)
         bool is_its_row = rest && !*rest && (used == at.n || row->below);
         bool lists_its_things = rest && row->list && strlen(rest) == strlen("T/");
         if (is_its_row || lists_its_things)
-            parts = row->scope != 0 ? row->scope : SCOPE_ALL;
+            parts = scope_of(row);
     }
     if (parts & SCOPE_ITS_TOPIC) /* Without a name, this adds all topics. */
         scope_add_topic(scope, at.names[1]);
@@ -165,10 +171,21 @@ static void list_directory(struct state_file *f, const struct place *at, GArray 
 
 /* ---- answers ---- */
 
+/* Reads the configs, quotas and ACLs that the row takes from the tree, if the start of the mount has left them out. */
+static void read_unread(struct state_file *f, const struct state_row *row)
+{
+    g_autofree char *why = NULL;
+    int err = query_read_unread(f->query, &(struct scope){.parts = scope_of(row) & SCOPE_ALL}, &why);
+    if (err != 0 && !row->reports_outage)
+        query_fail(f->query, err, "it depends on configs, quotas or ACLs that have not been read yet: %s", why);
+}
+
 static void run(struct state_file *f, const struct place *at, GArray *entries)
 {
     const struct state_row *row = at->row;
     enum state_query asked = f->question->query;
+    if (row)
+        read_unread(f, row);
     if (asked == STATE_READ && row && row->tells_health)
         query_require_current(f->query, /* reassuring= */ false);
     if (row && (row->needs & NEEDS_RUNNING) && broker_is_fenced(f->query, f->broker))

@@ -18,6 +18,8 @@ enum {
 
 /* Beside enum scope_part: the assignment and the partition states of topic T. */
 enum { SCOPE_ITS_TOPIC = SCOPE_ALL + 1 };
+/* The cheapest scope that tells the brokers and the kind of the cluster. */
+enum { SCOPE_LEAST = SCOPE_OFFSETS_TOPIC };
 
 struct state_row {
     /* T, P, B and G stand for a topic, a partition, a broker and a group. A row that ends with one of them and a slash
@@ -34,9 +36,10 @@ struct state_row {
     /* With `reads_all`: the variants that the first stat after a listing reads together (listed.h). Ends with -1. */
     const int *listed_with;
     unsigned needs;
-    /* The parts of a kafka:// tree that --cat reads for it (enum scope_part); 0: all. tests/e2e/cat.bats compares each
-     * file with that of a mount. */
+    /* The parts of a kafka:// tree that --cat reads for it, and that it waits for after the start of --run (enum
+     * scope_part); 0: all. tests/e2e/cat.bats compares each file with that of a mount. */
     unsigned scope;
+    bool reports_outage; /* It does not fail if no broker responds to the first reading of those parts. */
     int variant;         /* for a function that serves several rows */
     bool tells_health;   /* from the tree, so it is wrong as soon as the tree stops following the cluster */
     file_function *list; /* of a directory: sets the query's content to the names that its last component can have */

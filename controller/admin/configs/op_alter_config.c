@@ -132,6 +132,8 @@ static void merge_edits(const struct admin *a, struct entity_update *u, struct p
 void config_prepare(const struct admin *a, void *state, struct plan *plan)
 {
     struct entity_update *u = state;
+    if (!admin_read_needs(a, u->op->path, plan)) /* The path of the write itself may be another one. */
+        return;
     tree_node_read(a->mirror, u->op->path, &u->node);
     merge_edits(a, u, plan);
 }

@@ -112,7 +112,10 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     int err = query_catch_up(a->write->query);
     if (err != 0)
         plan_refuse(plan, err, "cannot read the current state of the partitions");
-    if (err != 0 || !tree_node_reread(a, REASSIGN_PARTITIONS, &b->listing, plan))
+    /* A write to another path can start moves too, and their throttles are compared with those of all topics. */
+    if (err != 0 || !admin_read_needs(a, REASSIGN_PARTITIONS, plan))
+        return;
+    if (!tree_node_reread(a, REASSIGN_PARTITIONS, &b->listing, plan))
         return;
     bool cancels = b->kind == BATCH_CANCEL, has_moves = b->listing.exists || b->waiting->len > 0;
     if (cancels && (!has_moves || b->listing.now == &bytes_denied)) {
