@@ -16,9 +16,10 @@ struct app {
     /* Gets each line of `.state/errors`, and returns whether a terminal may show it too. May be NULL. */
     bool (*echo)(struct app *a, int err, const char *path, const char *line);
     bool stderr_is_terminal; /* Set by --run. stderr then shows the errors that no other terminal shows. */
+    bool exits_at_close;     /* The user waits for the exit, so app_close() spends no time on freeing the mirror. */
     /* Called once the cluster has started, on the thread of app_serve(). */
     void (*ready)(struct app *a);
-    /* Called once a second after `ready`, on the same thread, until the unmount. `ready` may set it. May be NULL. */
+    /* Called once a second after `ready`, on the same thread, until the unmount. May be NULL. */
     void (*each_second)(struct app *a);
     /* Called after the unmount, while the source is still open. May be NULL. */
     void (*unmounted)(struct app *a);

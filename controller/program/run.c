@@ -12,6 +12,7 @@
 #include <sys/vfs.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#include "controller/bootstrap/poller.h"
 #include "controller/program/app.h"
 #include "controller/program/daemon.h"
 #include "controller/program/find_source.h"
@@ -21,6 +22,7 @@
 #include "controller/program/run_place.h"
 #include "controller/program/run_report.h"
 #include "controller/program/run_undo.h"
+#include "fs/base/clock.h"
 #include "fs/base/explain.h"
 #include "fs/base/procfs.h"
 #include "fs/base/terminal.h"
@@ -29,10 +31,14 @@
 
 enum daemon_status { DAEMON_DONE, DAEMON_FAILED, DAEMON_FAILED_UNSEEN };
 
+/* The shell waits for the whole greeting only on a cluster of so few topics, and only for so long. */
+enum { FEW_TOPICS = 100, GREETING_WAIT_MS = 1000 };
+
 /* ---- the daemon ---- */
 
 struct session {
     bool greets;
+    bool owes_throttles; /* The greeting has yet to name the unused throttles. */
     const char *undo_command;
     atomic_bool is_ready, has_ended;
     enum daemon_status status;
@@ -58,6 +64,23 @@ static bool route_error(struct app *a, int err, const char *path, const char *li
     return command_runs;
 }
 
+/* On kafka://, this part of the greeting needs the first poll of all configs, which can take seconds. */
+static void greet_with_throttles(struct app *a, int64_t wait_ms)
+{
+    struct session *s = a->ctx;
+    struct poller *poller = a->source.poller;
+    if (!s->owes_throttles || (poller && !poller_await_first_poll(poller, monotonic_ms() + wait_ms)))
+        return;
+    s->owes_throttles = false;
+    run_moves_name_unused_throttles(a);
+}
+
+static void each_second(struct app *a)
+{
+    run_expire_held_writes(a);
+    greet_with_throttles(a, 0);
+}
+
 static void on_ready(struct app *a)
 {
     struct session *s = a->ctx;
@@ -66,6 +89,9 @@ static void on_ready(struct app *a)
     if (s->greets) {
         run_greet(a);
         run_moves_greet(a);
+        s->owes_throttles = true;
+        g_autoptr(GPtrArray) topics = mirror_children(a->mirror, PART_TOPICS);
+        greet_with_throttles(a, topics && topics->len > FEW_TOPICS ? 0 : GREETING_WAIT_MS);
     }
     daemon_ready(/* keeps_stderr= */ true);
 }
@@ -103,7 +129,11 @@ static enum daemon_status run_daemon(struct app *a, pid_t parent)
     a->echo = route_error;
     a->stderr_is_terminal = isatty(STDERR_FILENO);
     a->ready = on_ready;
+    a->each_second = each_second;
     a->unmounted = on_unmounted;
+    a->exits_at_close = true;
+    a->source.defers_settings = true;
+    a->source.polls_at_once = session.greets;
     signal(SIGTTOU, SIG_IGN);
     prctl(PR_SET_PDEATHSIG, SIGTERM);
     if (getppid() != parent) /* The parent died before prctl() took effect. */

@@ -39,13 +39,19 @@ static void remind_of_saved_plan(const struct app *a)
 void run_moves_greet(const struct app *a)
 {
     g_autoptr(GArray) running = throttle_running_moves(a->mirror, a->source.poller != NULL);
-    g_autoptr(GPtrArray) unused = throttle_find_unused(a->mirror, running);
-    g_autofree char *moves = reassignment_names(running), *configs = moves_list(unused);
+    g_autofree char *moves = reassignment_names(running);
     if (running->len > 0)
         run_say("these moves are running: %s. To follow them: cat .state/tables/moves", moves);
+    remind_of_saved_plan(a);
+}
+
+void run_moves_name_unused_throttles(const struct app *a)
+{
+    g_autoptr(GArray) running = throttle_running_moves(a->mirror, a->source.poller != NULL);
+    g_autoptr(GPtrArray) unused = throttle_find_unused(a->mirror, running);
+    g_autofree char *configs = moves_list(unused);
     if (unused->len > 0)
         run_say("these configs have a throttle that no running move uses: %s", configs);
-    remind_of_saved_plan(a);
 }
 
 G_GNUC_PRINTF(2, 3) static void say_and_record(GString *report, const char *fmt, ...)

@@ -70,18 +70,17 @@ static struct held_writes *held_writes_of(const struct app *a)
     return kafka_policy_admin(cluster_policy(a->cluster))->held;
 }
 
-static void expire_held_writes(struct app *a)
+void run_expire_held_writes(const struct app *a)
 {
-    held_writes_expire(held_writes_of(a));
+    if (held_writes_of(a))
+        held_writes_expire(held_writes_of(a));
 }
 
 void run_follow_held_writes(struct app *a)
 {
-    if (!held_writes_of(a))
-        return;
     notices = a->notices;
-    held_writes_observe(held_writes_of(a), report_held_event);
-    a->each_second = expire_held_writes;
+    if (held_writes_of(a))
+        held_writes_observe(held_writes_of(a), report_held_event);
 }
 
 void run_report_held_writes(const struct app *a)

@@ -6,6 +6,8 @@
 void run_say(const char *fmt, ...) G_GNUC_PRINTF(1, 2);
 /* Call this when the mount is ready. From then on, a line is printed for each held write that is applied or expires. */
 void run_follow_held_writes(struct app *a);
+/* Call this once a second after that. */
+void run_expire_held_writes(const struct app *a);
 /* Prints the greeting of an interactive shell, which names the cluster and says whether it is writable. */
 void run_greet(const struct app *a);
 /* After the unmount: names the writes that are still held. */

@@ -399,6 +399,6 @@ END
     start_proxy
     lack_cluster_permissions
     echo 31 | tee "$P"/error.Describe{Acls,ClientQuotas}
-    run -0 "$KAFKAFS" --run "$C" -- grep -q 'EACCES /kafka-acl' .state/errors
+    run -0 "$KAFKAFS" --run "$C" -- sh -c 'cat .state/settled >/dev/null; grep -q "EACCES /kafka-acl" .state/errors'
     is "$output" ''
 }
