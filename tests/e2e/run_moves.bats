@@ -3,6 +3,7 @@
 # bats file_tags=slow
 load ../lib/mount
 load ../lib/moves
+load ../lib/proxy
 load ../lib/run
 load ../lib/terminal
 
@@ -102,4 +103,18 @@ START='echo 1K >.state/admin/throttle; echo 1 >.state/admin/max_moves; cat $W/pl
     run -0 "$KAFKAFS" -o write --run "$LIVE" -- sh -c 'sh "$0"; cat .state/admin/throttle; grep -c "rate unset -> 2000" .state/events' "$W/undo"
     [[ $output == *$'none\n2'* && $output != *skipped* ]]
     is "$(replicas)/$(configs)" '1 1 1/'
+}
+
+@test "the shell does not wait for a slow first poll, and an unused throttle is named after it" {
+    seq 150 | jq -sc '{topics: map({key: "t\(.)", value: {partitions: 1, replication_factor: 1}}) | from_entries}' >"$M/.state/admin/create_topics"
+    echo 'leader.replication.throttled.replicas=*' >>"$M/config/topics/t99" # The poll reads this one last.
+    settle
+    H=$M start_proxy
+    touch "$P/held.DescribeAcls"
+    open_terminal
+    enter "\"\$KAFKAFS\" -o refresh=0 --run $C"
+    sees 'is read-only*inner 0>'
+    [[ $(screen) != *throttle* ]]
+    rm "$P/held.DescribeAcls"
+    sees 'no running move uses: config/topics/t99*'
 }

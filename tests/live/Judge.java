@@ -227,7 +227,8 @@ public final class Judge {
     // Configuration overrides of topics/NAME, brokers/ID, or brokers/ for the default. KEY= removes a key.
 
     private static ConfigResource resource(String path) {
-        var type = path.startsWith("topics/") ? ConfigResource.Type.TOPIC : ConfigResource.Type.BROKER;
+        // The type goes by its name, because GROUP is missing from older clients.
+        var type = ConfigResource.Type.valueOf(path.startsWith("topics/") ? "TOPIC" : path.startsWith("groups/") ? "GROUP" : "BROKER");
         return new ConfigResource(type, path.substring(path.indexOf('/') + 1));
     }
 
