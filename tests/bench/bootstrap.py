@@ -91,8 +91,9 @@ def create_topics(bare, names, brokers=(), partitions=PARTITIONS):
         topics = [{'Name': name, 'NumPartitions': partitions, 'ReplicationFactor': 1,
                    'Configs': [{'Name': 'segment.ms', 'Value': '900000'}]} for name in missing[at:at + 500]]
         assert not any(t['ErrorCode'] for t in bare.ask('CreateTopics', 7, Topics=topics)['Topics'])
+    wanted = set(names)
     while sum(len(t['Partitions']) for b in brokers or [bare] for d in b.ask('DescribeLogDirs', 2, Topics=None)['Results']
-              for t in d['Topics'] if not t['Name'].startswith('__')) < len(names) * partitions:
+              for t in d['Topics'] if t['Name'] in wanted) < len(names) * partitions:
         time.sleep(0.2)
 
 

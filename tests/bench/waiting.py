@@ -3,7 +3,6 @@ import itertools
 import shlex
 import shutil
 import statistics
-import tempfile
 
 import mounts
 from bootstrap import (FULL_SPEED, GROUPS, KAFKA, PARTITIONS, Bare, compare, create_groups, create_topics, fresh_seconds,
@@ -13,6 +12,7 @@ CONFIGS = 'kafka.admin.ConfigCommand --entity-type topics'
 LOG_DIRS = 'org.apache.kafka.tools.LogDirsCommand --describe'
 CONSUMER_GROUPS = 'org.apache.kafka.tools.consumer.group.ConsumerGroupCommand'
 ROUNDS = 9
+SERIAL = itertools.count(900001)
 
 
 def tasks(names):
@@ -40,33 +40,68 @@ def cat_path(command):
     return operands[0] if program in ('ls', 'cat') else None
 
 
+def is_write(command):
+    return command.startswith('echo ')
+
+
+def filled(command):
+    n = next(SERIAL)
+    return command.replace('VALUE', str(n)).replace('OFFSET', str(n % 2))
+
+
+def with_run(program, port, command):
+    """The undo scripts stay in the benchmark's directory, and the line that names them is not shown."""
+    words = [program, '-o', 'write', '--run', f'kafka://127.0.0.1:{port}', '--', 'sh', '-c', command]
+    return f'XDG_STATE_HOME={shlex.quote(mounts.where)}/state {shlex.join(words)} 2>&1'
+
+
+def with_cat(port, path):
+    return f'{shlex.quote(mounts.kafkafs)} --cat kafka://127.0.0.1:{port} {path}'
+
+
+def alternate(tools, root, command, lines, others):
+    """Times the command in the mount, and each of the others. Returns the seconds of all rounds by their names."""
+    times = {name: [] for name in ('mount', *others)}
+    for _ in tools.rounds(ROUNDS):
+        times['mount'].append(fresh_seconds(root, filled(command), lines))
+        for name, other in others.items():
+            times[name].append(shell_seconds(mounts.where, filled(other), min(lines, 1)))
+    return times
+
+
 def measure(tools, port, names):
-    serial, spare = itertools.count(900001), tempfile.mkdtemp(dir=mounts.where)
-
-    def filled(command):
-        n = next(serial)
-        return command.replace('VALUE', str(n)).replace('OFFSET', str(n % 2))
-
-    def from_nothing(command):
-        return f'{shlex.quote(mounts.kafkafs)} -o write kafka://127.0.0.1:{port} {spare} && (cd {spare} && {command}) && umount {spare}'
-
     with mounted(port, '-o', 'write') as (root, _):
         for command, lines, goal, tool, kcl in tasks(names):
-            others = {'with mount and umount': from_nothing(command), 'Kafka': shlex.join(kafka_tool(port, *tool.split()))}
+            others = {'Kafka': shlex.join(kafka_tool(port, *tool.split())), '--run': with_run(mounts.kafkafs, port, command)}
+            if tools.A.release:
+                others['--run of the release'] = with_run(tools.A.release, port, command)
             if cat_path(command):
-                others['--cat'] = f'{shlex.quote(mounts.kafkafs)} --cat kafka://127.0.0.1:{port} {cat_path(command)}'
+                others['--cat'] = with_cat(port, cat_path(command))
             if shutil.which('kcl'):
                 others['kcl'] = f'kcl --no-config-file -X seed_brokers=127.0.0.1:{port} {kcl}'
-            ours, theirs = [], {name: [] for name in others}
-            for _ in tools.rounds(ROUNDS):
-                ours.append(fresh_seconds(root, filled(command), lines))
-                for name, other in others.items():
-                    theirs[name].append(shell_seconds(mounts.where, filled(other), min(lines, 1)))
-            kafka = theirs.pop('Kafka')
+            times = alternate(tools, root, command, lines, others)
+            kafka, ours = times.pop('Kafka'), times.pop('mount')
             compare(tools, f"Kafka's tool to {command}", kafka, ours, goal, 'higher',
-                    ''.join(f'; {name} {statistics.median(times) * 1000:.1f} ms' for name, times in theirs.items()))
-            if '--cat' in theirs and 'kcl' in theirs:
-                compare(tools, f'kcl to --cat {cat_path(command)}', theirs['kcl'], theirs['--cat'], 1, 'higher')
+                    ''.join(f'; {name} {statistics.median(each) * 1000:.1f} ms' for name, each in times.items()))
+            if '--cat' in times and 'kcl' in times:
+                compare(tools, f'kcl to --cat {cat_path(command)}', times['kcl'], times['--cat'], 1, 'higher')
+            if is_write(command) and 'kcl' in times:
+                compare(tools, f'--run of {command}, to kcl', times['--run'], times['kcl'], 2, 'lower')
+            if command.startswith('grep -r') and tools.A.release:
+                compare(tools, f'--run of {command}, to the release', times['--run'], times['--run of the release'], 1, 'lower')
+
+
+def measure_writes(tools, port, names):
+    """--run has to list the topics and to make the change. It should spend little on anything else."""
+    with mounted(port, '-o', 'write') as (root, _):
+        for command, *_ in tasks(names):
+            if not is_write(command):
+                continue
+            others = {'--cat': with_cat(port, 'brokers/topics'), '--run': with_run(mounts.kafkafs, port, command)}
+            times = alternate(tools, root, command, 0, others)
+            parts = [listing + write for listing, write in zip(times['--cat'], times['mount'])]
+            compare(tools, f'{len(names)} topics: --run of {command}, to --cat brokers/topics and the write in a mount',
+                    times['--run'], parts, 1.5, 'lower')
 
 
 def bench(tools):
@@ -78,3 +113,6 @@ def bench(tools):
         create_groups(bare, names)
         produce(bare, names)
         measure(tools, port, names)
+        more = topic_names(tools, 10000)
+        create_topics(bare, more[len(names):], partitions=1)
+        measure_writes(tools, port, more)
