@@ -210,8 +210,9 @@ with_few_rights() {
 
 # bats test_tags=slow
 @test "a first request outwaits a broker that is silent for longer than a small request may take" {
-    run -0 first ro 'kill -STOP "$PROXY"; (until grep -q disconnected .state/events; do sleep 0.1; done; kill -CONT "$PROXY") &
-        cat config/topics/orders'
+    export -f pause
+    run -0 first ro 'pause "$PROXY"; cat config/topics/orders &
+        until grep -q disconnected .state/events; do sleep 0.1; done; kill -CONT "$PROXY"; wait $!'
     is "${lines[-1]}" '{"version":1,"config":{"retention.ms":"-1"}}'
 }
 

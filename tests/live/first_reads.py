@@ -33,6 +33,11 @@ def first(c, script, options='write', user=None):
     return subprocess.run(command, capture_output=True, text=True, timeout=5 * PATIENCE)
 
 
+def stop(pid):
+    """A command that returns when all threads stand still, which can be a moment after the signal."""
+    return f'kill -STOP {pid}; while grep -h ^State: /proc/{pid}/task/*/status | grep -qv stopped; do :; done'
+
+
 def agrees_with_a_plain_mount(c, user):
     *arguments, address = source(c, user)
     with c.second_mount(f'plain-{user}', address, 'write,confirm=all,refresh=0', *arguments) as plain:
@@ -58,7 +63,7 @@ def so_does_each_for_a_user_with_few_rights(c):
 
 def a_first_request_waits_for_a_broker_that_pauses(c):
     pid = c.servers.processes[1].pid
-    pause = f'kill -STOP {pid}; (until grep -q disconnected .state/events; do sleep 0.1; done; kill -CONT {pid}) &'
+    pause = f'{stop(pid)}; (until grep -q disconnected .state/events; do sleep 0.1; done; kill -CONT {pid}) &'
     find('"retention.ms":"-1"', first(c, f'{pause} cat config/topics/team.a; wait').stdout)
     c.catch_up()
     find('team.a', first(c, f'{pause} ls kafka-acl/Topic; wait').stdout)
@@ -69,7 +74,7 @@ def a_first_request_waits_for_a_broker_that_pauses(c):
 
 def a_walk_fails_in_time_if_the_broker_stays_silent(c):
     pid, began = c.servers.processes[1].pid, time.monotonic()
-    result = first(c, f'trap "kill -CONT {pid}" EXIT; kill -STOP {pid}; grep -rc . config/topics kafka-acl')
+    result = first(c, f'trap "kill -CONT {pid}" EXIT; {stop(pid)}; grep -rc . config/topics kafka-acl')
     equal((result.returncode, result.stdout), (2, ''))
     find('(?s)team.a: Connection timed out.*kafka-acl: Connection timed out', result.stderr)
     assert time.monotonic() - began < 3 * PATIENCE, 'each file has waited for a timeout of its own'
