@@ -9,6 +9,7 @@ setup() {
     start_hosted -o notify
     M=$H topic orders '{"0":[1,2]}'
     M=$H topic other '{"0":[2,3]}'
+    M=$H settle
     other 'echo retention.ms=-1 >config/topics/orders; echo min.insync.replicas=2 >config/topics/other
         echo log.retention.ms=900000000 >config/brokers/\<default\>; echo producer_byte_rate=5 >config/clients/app
         mkdir -p config/users/anna kafka-acl/Topic; echo consumer_byte_rate=6 >config/users/anna/.data
