@@ -181,7 +181,7 @@ with_few_rights() {
 
 @test "a topic that is deleted before its first reading has no file" {
     run -1 first ro 'mkdir "$H/admin/delete_topics/other"; cat "$H/.state/settled" >/dev/null
-        ls config/topics; cat config/topics/{other,orders}; ls config/topics | grep other'
+        ls config/topics; cat config/topics/other; cat config/topics/orders; ls config/topics | grep other'
     is "$output" "orders"$'\nother\n'"cat: config/topics/other: $ENOENT"$'\n{"version":1,"config":{"retention.ms":"-1"}}'
 }
 

@@ -67,7 +67,11 @@ shown() {
 
 @test "the commands in the list below the example do what it says" {
     pastes_example bash
-    shown 'tail -f .state/events &'
+    if has_rust_coreutils; then
+        enter 'tail --use-polling -f .state/events &'
+    else
+        shown 'tail -f .state/events &'
+    fi
     until_says '*broker 3 config topics/payments retention.ms=60000*' screen
     shown 'rm brokers/ids/3'
     until_says '*broker 3 OnlineReplica -> OfflineReplica*' screen
