@@ -19,7 +19,7 @@ int peer_context_read(struct peer_context *c, const struct client_config *config
 {
     const char *file = config->command_config;
     g_autoptr(GHashTable) settings = config->settings ? g_hash_table_ref(config->settings) : NULL;
-    g_mutex_init(&c->lock);
+    pthread_mutex_init(&c->lock, NULL);
     c->reported = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     c->greeted = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     c->handshakes = handshakes_new();
@@ -34,7 +34,7 @@ void peer_context_clear(struct peer_context *c)
 {
     g_clear_pointer(&c->handshakes, g_hash_table_unref);
     security_clear(&c->security);
-    g_mutex_clear(&c->lock);
+    pthread_mutex_destroy(&c->lock);
     g_clear_pointer(&c->reported, g_hash_table_unref);
     g_clear_pointer(&c->greeted, g_hash_table_unref);
     g_free(c->client_id);
@@ -54,10 +54,10 @@ static char *find_user(const struct security *s, const struct stream *stream, co
 void peer_context_note_login(struct peer_context *c, const struct stream *stream, const char *token)
 {
     char *user = find_user(&c->security, stream, token);
-    g_mutex_lock(&c->lock);
+    pthread_mutex_lock(&c->lock);
     g_free(c->user);
     c->user = user;
-    g_mutex_unlock(&c->lock);
+    pthread_mutex_unlock(&c->lock);
 }
 
 void peer_context_report(struct peer_context *c, const char *line)
@@ -72,8 +72,8 @@ void peer_context_report(struct peer_context *c, const char *line)
 
 char *peer_context_user(struct peer_context *c)
 {
-    g_mutex_lock(&c->lock);
+    pthread_mutex_lock(&c->lock);
     char *user = g_strdup(c->user);
-    g_mutex_unlock(&c->lock);
+    pthread_mutex_unlock(&c->lock);
     return user;
 }

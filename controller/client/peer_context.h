@@ -1,5 +1,6 @@
 #pragma once
 /* What the peers of a client have in common: the properties file, and what they have learned. */
+#include <pthread.h>
 #include "controller/client/client.h"
 #include "controller/client/security.h"
 #include "controller/client/timeouts.h"
@@ -21,7 +22,7 @@ struct peer_context {
     struct journal *errors;           /* may be NULL */
     /* private */
     GHashTable *reported; /* line -> the second from which it is reported again */
-    GMutex lock;
+    pthread_mutex_t lock;
     char *user;
 };
 

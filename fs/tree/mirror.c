@@ -24,8 +24,8 @@ struct mirror {
     /* The node that was loaded last, or NULL. The parent of the next one is mostly this node or one above it. */
     struct znode *last_loaded;
     GString *last_loaded_path;
-    GMutex names_lock;      /* a leaf, also below `lock` */
-    GHashTable *full_names; /* shortened file name -> znode name; only grows */
+    pthread_mutex_t names_lock; /* a leaf, also below `lock` */
+    GHashTable *full_names;     /* shortened file name -> znode name; only grows */
 };
 
 struct mirror *mirror_new(bool (*always_directory)(void *arg, const char *path), void *arg)
@@ -39,7 +39,7 @@ struct mirror *mirror_new(bool (*always_directory)(void *arg, const char *path),
     pthread_rwlock_init(&m->lock, &attr);
     pthread_rwlockattr_destroy(&attr);
     index_init(&m->index);
-    g_mutex_init(&m->names_lock);
+    pthread_mutex_init(&m->names_lock, NULL);
     m->full_names = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     m->root = znode_new(NULL, "", 0, NULL);
     m->root->ino = ROOT_INO;
@@ -65,7 +65,7 @@ void mirror_free(struct mirror *m)
     znode_unref(m->covered);
     znode_unref(m->root);
     pthread_rwlock_destroy(&m->lock);
-    g_mutex_clear(&m->names_lock);
+    pthread_mutex_destroy(&m->names_lock);
     g_hash_table_unref(m->full_names);
     g_string_free(m->last_loaded_path, TRUE);
     g_free(m);
@@ -77,10 +77,10 @@ static void remember_if_shortened(struct mirror *m, const char *name)
     const char *file = name_encode(name, buf);
     if (file == name || !name_is_shortened(file))
         return;
-    g_mutex_lock(&m->names_lock);
+    pthread_mutex_lock(&m->names_lock);
     if (!g_hash_table_contains(m->full_names, file))
         g_hash_table_insert(m->full_names, g_strdup(file), g_strdup(name));
-    g_mutex_unlock(&m->names_lock);
+    pthread_mutex_unlock(&m->names_lock);
 }
 
 char *mirror_offer_path(struct mirror *m, const char *path)
@@ -93,9 +93,9 @@ char *mirror_offer_path(struct mirror *m, const char *path)
 
 const char *mirror_full_name(struct mirror *m, const char *shortened)
 {
-    g_mutex_lock(&m->names_lock);
+    pthread_mutex_lock(&m->names_lock);
     const char *name = g_hash_table_lookup(m->full_names, shortened);
-    g_mutex_unlock(&m->names_lock);
+    pthread_mutex_unlock(&m->names_lock);
     return name;
 }
 

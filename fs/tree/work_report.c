@@ -1,17 +1,18 @@
 #include "fs/tree/work_report.h"
 
 #include <glib.h>
+#include <pthread.h>
 #include "fs/base/text.h"
 
 struct work_report {
-    GMutex lock;
+    pthread_mutex_t lock;
     GHashTable *refused; /* part -> reason; both char* */
 };
 
 struct work_report *work_report_new(void)
 {
     struct work_report *r = g_atomic_rc_box_new0(struct work_report);
-    g_mutex_init(&r->lock);
+    pthread_mutex_init(&r->lock, NULL);
     r->refused = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     return r;
 }
@@ -25,7 +26,7 @@ static void clear(void *report)
 {
     struct work_report *r = report;
     g_hash_table_unref(r->refused);
-    g_mutex_clear(&r->lock);
+    pthread_mutex_destroy(&r->lock);
 }
 
 void work_report_unref(struct work_report *r)
@@ -38,21 +39,21 @@ void work_report_note(struct work_report *r, const char *part, const char *why)
 {
     if (!r)
         return;
-    g_mutex_lock(&r->lock);
+    pthread_mutex_lock(&r->lock);
     if (why)
         g_hash_table_insert(r->refused, g_strdup(part), g_strdup(why));
     else
         g_hash_table_remove(r->refused, part);
-    g_mutex_unlock(&r->lock);
+    pthread_mutex_unlock(&r->lock);
 }
 
 char *work_report_refusal(struct work_report *r)
 {
     if (!r)
         return NULL;
-    g_mutex_lock(&r->lock);
+    pthread_mutex_lock(&r->lock);
     g_autoptr(GPtrArray) parts = text_sorted_keys(r->refused);
     char *why = parts->len > 0 ? g_strdup(g_hash_table_lookup(r->refused, parts->pdata[0])) : NULL;
-    g_mutex_unlock(&r->lock);
+    pthread_mutex_unlock(&r->lock);
     return why;
 }
