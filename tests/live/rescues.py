@@ -2,6 +2,7 @@
 
 tests/e2e/norepair.bats has the same findings and repairs on a hosted cluster.
 """
+import itertools
 import json
 import re
 import threading
@@ -20,6 +21,7 @@ replica.fetch.wait.max.ms=100
 allow.everyone.if.no.acl.found=true
 '''
 KEPT = 'retention.ms=-1'
+KILLS = itertools.count()
 
 
 def findings(c, topic):
@@ -53,6 +55,14 @@ def start(c, broker):
     c.shows('brokers', ' '.join(map(str, c.brokers)))
 
 
+def kill(c, broker):
+    """Returns when a controller is at work again, because the broker may have been the controller. One that takes over does
+    not begin a deletion that it finds waiting for a stopped broker. If /controller is removed while the only broker takes
+    over, Kafka elects none."""
+    c.kill_broker(broker)
+    c.topic(f'after-kill{next(KILLS)}', '1')
+
+
 def restart(c, broker):
     c.servers.stop(broker)
     start(c, broker)
@@ -78,7 +88,7 @@ def works(c, topic, isr, messages=100):
 
 def stuck_deletion(c, topic, assignment):
     c.full_topic(topic, assignment, KEPT)
-    c.kill_broker(3)
+    kill(c, 3)
     c.sh(f'touch admin/delete_topics/{topic}')
     eventually(lambda: equal(json.loads(c.read(state_of(topic)))['leader'], -1))
     eventually(lambda: equal([broker for broker in c.brokers if (c.log_dir(broker) / f'{topic}-0').exists()], []))
@@ -96,9 +106,7 @@ def rescue(c, topic, assignment):
 
 def a_rescue_after_the_emptied_broker_has_stopped(c):
     stuck_deletion(c, 'late', '2,3')
-    c.kill_broker(2)
-    # Broker 2 may have been the controller. If /controller is removed while the only broker takes over, Kafka elects none.
-    c.topic('taken-over', '1')
+    kill(c, 2)
     c.sh('rm admin/delete_topics/late')
     run_with_election(c, cure(c, 'late', 'delete-unmarked').replace('# only if broker 2 has no directory late-0: ', ''))
     start(c, 2)
