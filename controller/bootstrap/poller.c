@@ -77,8 +77,14 @@ static void log_omission(void *poller, const struct omission *o)
 
 struct reading poller_read_parts(struct poller *p, const struct part *const *parts, guint n, bool current)
 {
+    bool controller_was_silent = reader_controller_is_silent(p->reader);
     struct reading r = reader_read(p->reader, parts, n, current);
     pthread_mutex_lock(&p->lock);
+    /* When an outage has ended, an earlier timeout is no reason to refuse a write. Success alone does not show that,
+     * because not every reading asks the controller. */
+    bool cluster_responds = r.connected && !reader_controller_is_silent(p->reader);
+    if (cluster_responds && (p->is_silent || controller_was_silent))
+        g_clear_pointer(&p->stall, g_free);
     p->is_silent = !r.connected;
     pthread_mutex_unlock(&p->lock);
     if (r.err != 0) /* this round of settings is incomplete, so their age goes on counting */

@@ -86,6 +86,11 @@ bool reader_has_all_topics(const struct reader *r)
     return r->has_all_topics;
 }
 
+bool reader_controller_is_silent(const struct reader *r)
+{
+    return r->controller_is_silent;
+}
+
 bool reader_hides_topics(const struct reader *r)
 {
     return r->hides_topics || tree_is_unread(r->config.mirror, "/kafka-acl");

@@ -77,6 +77,8 @@ void reader_apply(struct reader *r, struct txn *txn);
 bool reader_has_all_topics(const struct reader *r);
 /* May the cluster have topics that this user cannot see? That is possible as long as the ACLs are unread. */
 bool reader_hides_topics(const struct reader *r);
+/* Did the controller fail to respond when it was last asked? */
+bool reader_controller_is_silent(const struct reader *r);
 /* HOST:PORT of the broker that is read, to be freed; NULL: there is none. */
 char *reader_address(const struct reader *r);
 /* Returns copies of the omissions (struct omission), sorted by subject. */

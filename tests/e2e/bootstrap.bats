@@ -155,6 +155,16 @@ recreate() {
     grep 900000 "$H/config/topics/orders"
 }
 
+@test "a write that has timed out does not fail the next one once the controller has responded again" {
+    writable
+    touch "$P/lost.ListPartitionReassignments"
+    refused "$ETIMEDOUT" mkdir admin/delete_topics/orders
+    rm "$P/lost.ListPartitionReassignments"
+    settle
+    append config/topics/orders segment.ms=900000
+    grep 900000 "$H/config/topics/orders"
+}
+
 @test "a server that describes no topic is not asked for each, and an outage keeps the configs" {
     other 'mkdir -p brokers/topics/t{1..60}/partitions/0'
     writable

@@ -129,6 +129,7 @@ def without_a_controller_a_write_times_out_and_never_hits_a_later_topic(c):
     c.revive()
     c.ask('delete undecided')  # unless the broker has forwarded the old request by now
     c.full_topic('undecided')
+    c.settle()  # The mount asks the controller now, even if no poll has noticed the outage.
     eventually(lambda: find('^kafkafs_up 1', c.read('.state/metrics')))  # the broker that is read has found the controller
     c.sh('echo segment.ms=800000 >> config/topics/undecided')
     c.intact('undecided', 'retention.ms=-1 segment.ms=800000')
