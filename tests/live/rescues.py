@@ -227,15 +227,18 @@ def restarts_and_elections_cause_no_finding(c):
     checker = threading.Thread(target=check)
     checker.start()
     try:
-        for broker in [1, 2, 3] * scaled(1, 10):
-            restart(c, broker)
-            c.shows('isr busy', '/'.join(['1,2,3'] * 30))
-            c.ask('elect')
-            elect(c)
+        rounds = 0
+        while rounds < scaled(1, 10) or len(reports) <= 10:  # On a quick machine, one round leaves time for too few checks.
+            assert checker.is_alive(), reports
+            for broker in 1, 2, 3:
+                restart(c, broker)
+                c.shows('isr busy', '/'.join(['1,2,3'] * 30))
+                c.ask('elect')
+                elect(c)
+            rounds += 1
     finally:
         done.set()
         checker.join()
-    assert len(reports) > 10, reports
     equal(re.findall(r'^\w+ (?:state-ignored|log-dir-other-topic|delete-\S+) .*', '\n'.join(reports), re.M), [])
 
 
