@@ -9,7 +9,8 @@ mounted() {
 }
 unmounted() {
     umount "$M"
-    "$KAFKAFS" --dump "${1-$C}" >/dev/null # waits for the daemon's end
+    flock "${1-$C}/metadata/lock" true # Waits until the daemon has closed the store, even if it only reads it.
+    "$KAFKAFS" --dump "${1-$C}" >/dev/null
 }
 # start_refused TEXT ARGUMENT...: one line that says so, and no mount
 start_refused() {

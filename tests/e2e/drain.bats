@@ -58,6 +58,7 @@ replicas() {
     start_kafkafs
     topic t '{"0":[1]}'
     echo 'cordoned.log.dirs=*' | tee -a "$M"/config/brokers/{2,3} >/dev/null
+    settle
     is "$(jq -c '.partitions[0].replicas' "$PLANS/1")" '[4]'
     mkdir -p "$M"/brokers/topics/t/partitions/{1,2,3}
     is "$(replicas t unique)" '[1,4]'

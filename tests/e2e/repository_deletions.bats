@@ -117,7 +117,11 @@ recreate() { delete_topic "$1" && topic "$1" '{"0":[1]}'; }
     mark orders
     rm "$ACLS/Topic/orders"
     run -1 review
-    during DeleteAcls topic orders '{"0":[1]}'
+    create_again() {
+        settle # A hosted cluster answers a deletion before it has removed the topic's nodes.
+        topic orders '{"0":[1]}'
+    }
+    during DeleteAcls create_again
     says 'warning: brokers/topics/orders: *created it again'
     is "$status $(topics)" '0 orders spare'
 }

@@ -85,7 +85,8 @@ START='echo 1K >.state/admin/throttle; echo 1 >.state/admin/max_moves; cat $W/pl
     "$KAFKAFS" -o write --run "$LIVE" -- sh -c 'echo 5K >.state/admin/throttle; sh "$0" && cat .state/admin/throttle .state/admin/max_moves' \
         "$XDG_STATE_HOME"/kafkafs/undo-* >"$W/limits" 2>"$W/undo.log" 3>&- &
     until_says '*waiting for a move*' cat "$W/undo.log"
-    is "$(replicas)/$(configs)" "1,3 3 3/$(rates 1 5000) $(rates 3 5000) t follower.replicas=0:1 leader.replicas=0:3"
+    until_says '1,3 3 3' replicas
+    is "$(configs)" "$(rates 1 5000) $(rates 3 5000) t follower.replicas=0:1 leader.replicas=0:3"
     other 'echo running >.state/brokers/1/replication'
     wait $!
     is "$(replicas)/$(configs)/$(xargs <"$W/limits")" '1 1 1//5K none'

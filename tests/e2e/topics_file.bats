@@ -355,4 +355,5 @@ with concurrent.futures.ThreadPoolExecutor(4) as pool:
         added = max(pool.map(grow, [by_file, by_file, by_file, by_mkdir], [live, hosted, hosted, hosted], [2, 4, 3, 1]))
         assert count() == added, f'{added} partitions were acknowledged, and there are {count()}'
 END
+    M=$H settle # The brokers must not create directories while bats removes them.
 }
