@@ -7,6 +7,8 @@ setup() {
     ROOT=$(realpath "$BATS_TEST_DIRNAME/../..")
     unset KAFKAFS STRICT
     export CC=cc # Otherwise meson would use ccache, if that is installed.
+    # Its tests get no time limit. If a test ends at once, bats 1.11 can fail to stop its timer, and then waits for the timer.
+    export TEST_SECONDS=
     cd "$BATS_TEST_TMPDIR" || return
     mkdir -p tests/{lib,unit/tree} mnt-example fs/tree .ci
     cp "$ROOT"/tests/lib/{build,own-mounts,*.bash} tests/lib
