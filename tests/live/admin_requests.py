@@ -202,7 +202,8 @@ class Generator(random.Random):
 
     @api('ElectLeaders', 6, 2, 0.85)
     def elect_leaders(self):
-        return {'ElectionType': self.pick([0, 0, 1], [2, -1], 0.06),
+        """Kafka can miss the end of an election, and then responds at the timeout. The default is longer than the test waits."""
+        return {'ElectionType': self.pick([0, 0, 1], [2, -1], 0.06), 'TimeoutMs': TIMEOUT,
                 'TopicPartitions': None if self.chance(0.2) else self.partitions('Topic')}
 
     @api('Metadata', 6, 12)

@@ -95,6 +95,7 @@ class Cluster:
             self.connections.pop(broker).socket.close()
             return {'Connection': 'closed'}
         except TimeoutError:
+            self.connections.pop(broker).socket.close()  # A late response must not reach the next test.
             raise RuntimeError(f'{type(self).__name__}: no response to {Request(broker, api, version, fields)}') from None
 
     def topics(self, broker=1):
