@@ -11,6 +11,7 @@ recent    any but Kafka 2
 broker9   replicas can be assigned to broker 9, which does not run
 primary   zk, clone or kafka4; in the extended stage, any. For stories that older Kafka versions would only repeat
 """
+import itertools
 import json
 import re
 
@@ -70,6 +71,20 @@ class Real(Mounted):
         if isinstance(self.servers, ZooKeeperMode) and len(self.brokers) == 2:
             self.drop_notifications()
         super().run(story)
+
+    def await_brokers(self, requests=()):
+        """In ZooKeeper mode, a topic or an ACL is acknowledged when one broker has it, and a broker's config before any has it.
+        A kafka:// mount may poll a broker that is still behind."""
+        if not isinstance(self.servers, ZooKeeperMode) or not self.source.startswith('kafka://'):
+            return
+        if any(request.startswith('set-config brokers/') for request in requests):
+            self.catch_up()
+
+        def brokers_agree():
+            known = [self.servers.topics_and_acls(broker) for broker in self.brokers]
+            for first, second in itertools.pairwise(known):
+                assert first == second, f'only some brokers know {first ^ second}'
+        eventually(brokers_agree)
 
     def drop_notifications(self):
         """At each notification a broker reads all older ones, to see whether they have expired. That can take seconds."""
@@ -184,9 +199,9 @@ class Bootstrap(Real):
         self.attach()
         self.populate()
 
-    def topic(self, *args):
-        super().topic(*args)
-        self.settle()  # in ZooKeeper mode, brokers learn of a topic after its creation is acknowledged
+    def mount(self, extra=None):
+        self.await_brokers()  # The new mount may poll another broker than the one that has shown the last write.
+        super().mount(extra)
 
     def recover(self):
         self.revive()

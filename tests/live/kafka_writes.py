@@ -7,6 +7,7 @@ def unseen(c, *requests):
     for request in requests:
         c.shows(request, 'none')
     c.catch_up()
+    c.await_brokers()
 
 
 @story_on('kafka')

@@ -178,7 +178,11 @@ class Mounted:
                 self.create_or_delete(request)
             else:
                 self.shows(request, 'none')  # repeated if a broker does not know a new topic yet
+        self.await_brokers(requests)
         self.settle()
+
+    def await_brokers(self, requests=()):
+        """Waits until the mount can read the results of these requests and of all earlier changes. Most sources need no wait."""
 
     def create_or_delete(self, request):
         """A request can fail although Kafka carries it out. Each repetition then fails too, because the work is done."""

@@ -14,6 +14,7 @@ from pathlib import Path
 
 import jvm
 import zookeeper
+from kafka_wire import Broker
 from ports import reserve_ports
 
 START_FASTER = ['-Xmn128m']
@@ -183,6 +184,19 @@ class ZooKeeperMode(Servers):
     def controller(self):
         with self.session() as session:
             return json.loads(session.read('/controller') or '{}').get('brokerid')
+
+    def topics_and_acls(self, node):
+        """What this broker has in its caches. Java's client cannot direct these requests to a given broker."""
+        match_any = 1
+        broker = Broker(self.port(node, 'PLAINTEXT'))
+        with broker.socket:
+            topics = broker.ask('Metadata', 1, Topics=None)['Topics']
+            resources = broker.ask('DescribeAcls', 1, ResourceTypeFilter=match_any, ResourceNameFilter=None,
+                                   PatternTypeFilter=match_any, PrincipalFilter=None, HostFilter=None, Operation=match_any,
+                                   PermissionType=match_any)['Resources']
+        acls = {(resource['ResourceType'], resource['PatternType'], resource['ResourceName'], *acl.values())
+                for resource in resources for acl in resource['Acls']}
+        return {topic['Name'] for topic in topics} | acls
 
     def properties(self, node):
         return {**super().properties(node), 'broker.id': node, 'zookeeper.connect': self.zookeeper,
