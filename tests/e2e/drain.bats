@@ -61,6 +61,7 @@ replicas() {
     settle
     is "$(jq -c '.partitions[0].replicas' "$PLANS/1")" '[4]'
     mkdir -p "$M"/brokers/topics/t/partitions/{1,2,3}
+    settle
     is "$(replicas t unique)" '[1,4]'
     echo 'cordoned.log.dirs=*' >>"$M/config/brokers/4"
     refused "$EINVAL" cat "$PLANS/1"
