@@ -8,10 +8,10 @@ bool json_fail(char **ret_why, const char *fmt, ...) __attribute__((format(print
 /* Data as a JSON object, or NULL with the reason (null, empty, broken, no object). */
 cJSON *json_document(const struct bytes *data, char **ret_why);
 cJSON *json_document_by(typeof(json_parse) *parse, const struct bytes *data, char **ret_why);
-/* Like json_parse(), but an object or array that is a member of the document may end with a comma. */
+/* Like json_parse(), but an object that is a member of the document may end with a comma. */
 cJSON *json_parse_with_last_comma(const char *text, size_t len, char **ret_why);
-/* The same, and it allows U+0000 as json_parse_with_nul() does. */
-cJSON *json_parse_with_last_comma_and_nul(const char *text, size_t len, char **ret_why);
+/* The same, but such an array may end with a comma too, and U+0000 is allowed as in json_parse_with_nul(). */
+cJSON *json_parse_acl_file(const char *text, size_t len, char **ret_why);
 /* Returns a parsed number or boolean as it was written, or NULL for any other value. The caller frees it. */
 char *json_bare_text(const cJSON *item);
 /* Required fields of an object. */

@@ -25,6 +25,7 @@ struct parser {
     GArray *keys;      /* struct key: those of the objects that are open, the innermost last */
     bool lenient, nul; /* `nul`: U+0000 is allowed */
     bool last_comma;   /* as for json_parse_with_last_comma() */
+    bool array_comma;  /* `last_comma` applies to arrays too. */
     char *why;
     size_t fault_offset;
     GArray *listed; /* for json_list_keys(); otherwise NULL */
@@ -334,7 +335,7 @@ static bool parse_members(struct parser *ps, int depth, cJSON *container, bool o
             return unexpected(ps, object ? "',' or '}'" : "',' or ']'");
         ps->p++;
         skip_space(ps);
-        bool may_end = ps->last_comma && depth == 2;
+        bool may_end = ps->last_comma && (object || ps->array_comma) && depth == 2;
         if (may_end && ps->p < ps->end && *ps->p == close)
             break;
     }
@@ -437,9 +438,9 @@ cJSON *json_parse_with_last_comma(const char *text, size_t len, char **ret_why)
     return parse(text, len, (struct parser){.last_comma = true}, ret_why);
 }
 
-cJSON *json_parse_with_last_comma_and_nul(const char *text, size_t len, char **ret_why)
+cJSON *json_parse_acl_file(const char *text, size_t len, char **ret_why)
 {
-    return parse(text, len, (struct parser){.last_comma = true, .nul = true}, ret_why);
+    return parse(text, len, (struct parser){.last_comma = true, .array_comma = true, .nul = true}, ret_why);
 }
 
 cJSON *json_parse_with_nul(const char *text, size_t len, char **ret_why)
@@ -459,13 +460,13 @@ static void clear_key(void *key)
     g_free(((struct json_key *)key)->name);
 }
 
-static GArray *list_keys(const char *text, size_t len, bool nul)
+static GArray *list_keys(const char *text, size_t len, bool may_be_acl_file)
 {
     g_autoptr(GArray) open_keys = g_array_new(FALSE, FALSE, sizeof(struct key));
     GArray *keys = g_array_new(FALSE, FALSE, sizeof(struct json_key));
     struct parser ps = {
             .text = text, .p = text, .keys = open_keys, .fault_offset = len, .listed = keys, .last_comma = true};
-    ps.nul = nul;
+    ps.nul = ps.array_comma = may_be_acl_file;
     cJSON *value;
     g_array_set_clear_func(keys, clear_key);
     g_utf8_validate_len(text, len, &ps.end);
@@ -480,7 +481,7 @@ static GArray *list_keys(const char *text, size_t len, bool nul)
 
 GArray *json_list_keys(const char *text, size_t len)
 {
-    return list_keys(text, len, /* nul= */ false);
+    return list_keys(text, len, /* may_be_acl_file= */ false);
 }
 
 /* Counts the keys below `parent` that precede `item` in the text. Returns whether it has found the item. */
@@ -498,7 +499,7 @@ static bool count_keys_before(const cJSON *parent, const cJSON *item, guint *cou
 
 char *json_position_of(const char *text, const cJSON *doc, const cJSON *item)
 {
-    g_autoptr(GArray) keys = list_keys(text, strlen(text), /* nul= */ true);
+    g_autoptr(GArray) keys = list_keys(text, strlen(text), /* may_be_acl_file= */ true);
     guint index = 0;
     if (!count_keys_before(doc, item, &index) || keys->len == 0)
         return json_position(text, 0);

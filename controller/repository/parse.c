@@ -142,7 +142,7 @@ static void parse_acls(const struct parsing *p)
 {
     g_autofree char *why = NULL;
     g_autoptr(GArray) acls = acls_decode(NULL);
-    g_autoptr(cJSON) doc = json_parse_with_last_comma_and_nul(p->text->data, p->text->len, &why);
+    g_autoptr(cJSON) doc = json_parse_acl_file(p->text->data, p->text->len, &why);
     const cJSON *list = cJSON_GetObjectItemCaseSensitive(doc, "acls");
     for (const cJSON *entry = cJSON_IsArray(list) ? list->child : NULL; entry; entry = entry->next) {
         if (!read_acl_entry(p->dialect, entry, acls, &why)) {
@@ -247,7 +247,7 @@ static char *read_full_path(const struct repository *r, const char *file)
 {
     __attribute__((cleanup(complaints_clear))) struct complaints ignored = {0};
     g_autoptr(Bytes) text = read_text(r, file, &ignored);
-    g_autoptr(cJSON) doc = text ? json_parse_with_last_comma_and_nul(text->data, text->len, NULL) : NULL;
+    g_autoptr(cJSON) doc = text ? json_parse_acl_file(text->data, text->len, NULL) : NULL;
     const char *path = string_field(doc, PATH_FIELD);
     return path && definition_has_file(path, file) ? g_strdup(path) : NULL;
 }

@@ -115,6 +115,7 @@ END
 "a/b":{}}}|line 3, column 1: topic "a/b"
 "b":null}}|line 3, column 1: topic "b": expected an object
 "b":{}},"defaults":{}}|line 3, column 9: defaults: expected
+"b":{}},"defaults":[1,]}|line 3, column 23: expected a value, not ']'*topic "b"
 END
     for rest in '' ' ' '\n' '[1]\n'; do
         printf %b "$rest" >"$W/doc"

@@ -7,6 +7,8 @@
 
 #include <errno.h>
 #include <string.h>
+#include "controller/kafka/json.h"
+#include "controller/kafka/lookup.h"
 #include "fs/fuse/staging.h"
 
 static enum verdict check(const char *text, size_t len)
@@ -51,6 +53,28 @@ static void test_verdicts(void **state)
     for (size_t i = 0; i < sizeof impossible / sizeof *impossible; i++)
         expect(VERDICT_IMPOSSIBLE, impossible[i]);
     assert_int_equal(check("{\"a\0\":1}", 8), VERDICT_IMPOSSIBLE);
+}
+
+/* A file of topics must be valid in a mount, which reads it in pieces, if it is valid in a directory for --apply. */
+static void test_last_comma_agrees_with_the_parser(void **state)
+{
+    static const char document[] = "{\"o\":{\"o\":{\"a\":1},\"l\":[1]},\"l\":[{\"a\":1},[1]]}";
+    int accepted = 0;
+    for (size_t at = 0; at < sizeof document; at++) {
+        g_autofree char *text = g_strdup_printf("%.*s,%s", (int)at, document, document + at);
+        g_autoptr(cJSON) parsed = json_parse_with_last_comma(text, strlen(text), NULL);
+        if (!parsed)
+            continue;
+        struct json_pieces *pieces = json_pieces_new();
+        json_pieces_allow_last_comma(pieces);
+        enum verdict verdict = json_pieces_add(pieces, text, strlen(text));
+        json_pieces_free(pieces);
+        if (verdict != VERDICT_COMPLETE)
+            fail_msg("only the parser of whole documents accepts %s", text);
+        accepted++;
+    }
+    /* The comma may stand inside any of the six keys, and after the last member of the outer "o". */
+    assert_int_equal(accepted, 2 * 6 + 1);
 }
 
 static void test_depth(void **state)
@@ -252,6 +276,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
             cmocka_unit_test(test_verdicts),
+            cmocka_unit_test(test_last_comma_agrees_with_the_parser),
             cmocka_unit_test(test_depth),
             cmocka_unit_test(test_every_prefix),
             cmocka_unit_test(test_writes),
