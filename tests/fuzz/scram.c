@@ -10,7 +10,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *input, size_t size)
         return 0; /* that many iterations only take time */
     g_auto(GStrv) messages = g_strsplit(text, "\n", 2);
     g_autofree char *first = NULL, *last = NULL, *more = NULL, *why = NULL;
-    struct scram *s = scram_begin(size % 2 ? "SCRAM-SHA-256" : "SCRAM-SHA-512", "user", "secret", false, "n", &first);
+    /* libFuzzer learns the expected signature from the comparison. A password that depends on the whole input keeps
+     * it from using that signature in the next run, as a random nonce does in a real login. */
+    g_autofree char *password = g_compute_checksum_for_string(G_CHECKSUM_SHA256, text, -1);
+    struct scram *s = scram_begin(size % 2 ? "SCRAM-SHA-256" : "SCRAM-SHA-512", "user", password, false, "n", &first);
     if (messages[0] && scram_next(s, messages[0], &last, &why) == 0) {
         FUZZ_CHECK(last);
         FUZZ_CHECK(scram_next(s, messages[1] ? messages[1] : "", &more, &why) < 0);
