@@ -64,7 +64,9 @@ struct handle *handle_note_truncation(struct handle_table *t, struct handle *h)
     struct handle *previous = g_hash_table_lookup(t->truncating, GINT_TO_POINTER(h->opener));
     if (previous)
         handle_ref(previous);
-    g_hash_table_insert(t->truncating, GINT_TO_POINTER(h->opener), h);
+    /* This table holds no reference, so it must not get a handle that has been closed. */
+    if (g_hash_table_contains(t->by_fh, &h->fh))
+        g_hash_table_insert(t->truncating, GINT_TO_POINTER(h->opener), h);
     pthread_mutex_unlock(&t->lock);
     return previous;
 }
