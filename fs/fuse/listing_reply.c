@@ -24,7 +24,7 @@ void listings_reply(fuse_req_t req, const struct inode *dir, GPtrArray *entries,
     struct mount *m = mount_of(req);
     bool has_backed_dirs = plus && g_strcmp0(dir->virtual_file->path, m->policy->backed_dirs.state) == 0;
     g_autoptr(GArray) entered = g_array_new(FALSE, FALSE, sizeof(uint64_t));
-    g_autofree char *buf = g_malloc(size);
+    g_autofree char *buf = g_malloc(MAX(size, 1)); /* g_malloc(0) returns NULL, to which no offset may be added. */
     size_t used = 0;
     for (guint i = listing_position(cookie); i < entries->len; i++) {
         const struct virtual_entry *v = g_ptr_array_index(entries, i);
