@@ -26,7 +26,7 @@ struct cluster {
     bool settled, stopping;
 };
 
-/* Loopback is open to every program of the machine, and where real log dirs are hosted, some of them may be looking for
+/* Where real log dirs are hosted, some programs of the admitted users may be looking for
  * the real cluster at this very port. They change nothing unless somebody has opened it to them. */
 static const char *refuse_clients(const struct cluster_config *config)
 {
@@ -44,6 +44,7 @@ static void host_brokers(struct cluster *c, const struct cluster_config *config,
             .events = config->events,
             .errors = config->errors,
             .address = config->listen,
+            .uid = config->uid,
             .warn = config->warn,
             .refusal = refuse_clients(config),
             .autocreate = config->autocreate,

@@ -21,6 +21,7 @@ struct cluster_config {
     GPtrArray *broker_files;        /* char*, -b; only with cluster_dir */
     int brokers;                    /* --brokers=N, 0: not given; writes server-N.properties where there is none */
     const char *listen;             /* the IP address at which brokers listen, or "none"; NULL: loopback */
+    uid_t uid;                      /* server_config.uid */
     void (*warn)(const char *what); /* server_config.warn */
     int64_t config_change_expiry_ms;
     struct source_port source;

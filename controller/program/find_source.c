@@ -47,7 +47,7 @@ int find_source(const struct options *o, struct source *ret, char **ret_why)
             .write = o->write,
             .adopt = o->adopt,
             .norepair = o->norepair,
-            .autocreate = o->autocreate,
+            .autocreate = o->autocreate || o->noautocreate,
             .raw = o->raw,
             .broker_files = o->broker_files->len > 0,
             .broker_paths = o->broker_files,

@@ -203,7 +203,6 @@ static const struct {
         {"write", offsetof(struct options, write)},
         {"adopt", offsetof(struct options, adopt)},
         {"norepair", offsetof(struct options, norepair)},
-        {"autocreate", offsetof(struct options, autocreate)},
         {"notify", offsetof(struct options, notify)},
         {"quiet", offsetof(struct options, quiet)},
         {"wait", offsetof(struct options, wait)},
@@ -250,6 +249,11 @@ int parse_mount_option(struct options *o, const char *option, char **ret_why)
             o->guard = guards[i].guard;
             return 0;
         }
+    if (strcmp(option, "autocreate") == 0 || strcmp(option, "noautocreate") == 0) {
+        o->noautocreate = g_str_has_prefix(option, "no");
+        o->autocreate = !o->noautocreate;
+        return 0;
+    }
     if (strcmp(option, "confirm") == 0) {
         o->confirm = MAX(o->confirm, CONFIRM_LOSSES);
         return 0;

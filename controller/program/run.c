@@ -189,16 +189,17 @@ static void die_of_interrupt(void)
     sigprocmask(SIG_UNBLOCK, &set, NULL);
 }
 
-/* Sets KAFKAFS_CLUSTER and KAFKAFS_BOOTSTRAP for the command, as the bats library does, unless they are set. */
+/* Sets KAFKAFS_CLUSTER and KAFKAFS_BOOTSTRAP for the command, as the bats library does. An inherited
+ * value never stays, because it would send the command to another cluster. */
 static void export_hosted_cluster(const struct app *a)
 {
     g_autofree char *path = g_build_filename(a->mountpoint, ".state", "bootstrap", NULL), *servers = NULL;
     struct stat st;
-    setenv("KAFKAFS_CLUSTER", a->source.cluster_dir, 0);
+    setenv("KAFKAFS_CLUSTER", a->source.name, 1);
     /* Read the file only if stat() shows that a broker listens, or the user would see an error they did not cause. */
-    bool is_known = stat(path, &st) == 0 && st.st_size != UNKNOWN_SIZE;
-    if (is_known && g_file_get_contents(path, &servers, NULL, NULL))
-        setenv("KAFKAFS_BOOTSTRAP", g_strchomp(servers), 0);
+    bool is_known = a->source.cluster_dir && stat(path, &st) == 0 && st.st_size != UNKNOWN_SIZE;
+    setenv("KAFKAFS_BOOTSTRAP", is_known && g_file_get_contents(path, &servers, NULL, NULL) ? g_strchomp(servers) : "",
+            1);
 }
 
 static struct run_end supervise(const struct app *a, pid_t daemon, int ready_fd, const struct run_signals *signals)
@@ -210,7 +211,7 @@ static struct run_end supervise(const struct app *a, pid_t daemon, int ready_fd,
         end_daemon(daemon, interruption > 0 ? SIGKILL : SIGTERM);
         return (struct run_end){.status = RUN_FAILED, .signal = MAX(interruption, 0)};
     }
-    if (a->source.cluster_dir)
+    if (a->source.kind.is_cluster_dir)
         export_hosted_cluster(a);
     struct run_end end = run_child(a->options->operands, a->mountpoint, signals);
     /* Wait until the daemon has learned that the command's files are closed. The kernel sends their RELEASE requests

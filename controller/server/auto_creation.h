@@ -1,6 +1,6 @@
 #pragma once
 /*
- * With -o autocreate, a broker creates the missing topics that a Metadata request names, as Kafka's
+ * Unless the mount forbids it, a broker creates the missing topics that a Metadata request names, as Kafka's
  * AutoTopicCreationManager does in ZooKeeper mode. The broker that was asked writes the topic itself, with its own
  * settings, and does not wait for the controller. The client gets LEADER_NOT_AVAILABLE and asks again.
  */

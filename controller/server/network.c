@@ -264,7 +264,7 @@ static void on_listener(struct network *n, struct listener *l)
         g_usleep(10000); /* it stays at the door, and would be announced again at once */
     if (fd < 0)
         return;
-    if (n->connections->len >= MAX_CONNECTIONS) {
+    if (n->connections->len >= MAX_CONNECTIONS || !n->config.admits(n->config.ctx, l->broker, fd)) {
         close(fd);
         return;
     }

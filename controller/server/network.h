@@ -15,6 +15,8 @@ struct connection;
 
 struct network_config {
     void *ctx;
+    /* Returns whether to serve a connection that was just accepted. If not, it is closed unread. */
+    bool (*admits)(void *ctx, int32_t broker, int fd);
     /* A whole request, without its length; valid during the call. Answered with connection_answer(), now or later.
      * With connection_oversized() it is only the beginning, and the connection is closed afterwards. */
     void (*handle)(void *ctx, struct connection *c, const uint8_t *data, size_t len);

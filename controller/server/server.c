@@ -1,9 +1,15 @@
 #include "controller/server/server.h"
 #include <string.h>
 #include "controller/server/addresses.h"
+#include "controller/server/admission.h"
 #include "controller/server/apis.h"
 #include "controller/server/server_core.h"
 #include "controller/server/waiting.h"
+
+static bool admits(void *ctx, int32_t broker, int fd)
+{
+    return admission_allows(ctx, broker, fd);
+}
 
 static void handle(void *ctx, struct connection *c, const uint8_t *data, size_t len)
 {
@@ -47,7 +53,7 @@ struct server *server_new(const struct server_config *config)
     pthread_mutex_init(&s->lock, NULL);
     s->addresses = g_hash_table_new_full(g_direct_hash, g_direct_equal, NULL, addresses_free);
     s->waiting = g_ptr_array_new();
-    s->network = network_new(&(struct network_config){.ctx = s, .handle = handle, .tick = tick});
+    s->network = network_new(&(struct network_config){.ctx = s, .admits = admits, .handle = handle, .tick = tick});
     return s;
 }
 

@@ -6,6 +6,7 @@
  *
  *   network.c   sockets, and requests as bytes
  *   addresses.c where the brokers listen, and the ports that are kept for them
+ *   admission.c which local users may connect
  *   call.c      a request with its answer
  *   apis.c      which requests there are
  *   operation.c runs the admin operations that the mount also uses
@@ -28,9 +29,10 @@ struct server_config {
     struct settle *settle;
     struct journal *events, *errors;
     const char *address;            /* an IP address, or "none" to open no port; NULL: 127.0.0.1 */
+    uid_t uid;                      /* -o uid; see admission.h */
     void (*warn)(const char *what); /* also told when a listener does not get its port; may be NULL */
     const char *refusal;            /* why clients may change nothing, static; NULL: they may */
-    bool autocreate;                /* -o autocreate: auto_creation.h */
+    bool autocreate;                /* auto_creation.h */
 };
 
 struct server *server_new(const struct server_config *config);

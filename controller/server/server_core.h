@@ -14,7 +14,8 @@ struct server {
     struct network *network;
     struct unsupported_log unsupported;
     char *address;
-    GPtrArray *waiting; /* struct call: see waiting.c */
+    int64_t next_refusal_report_ms; /* This keeps refused connections from flooding `.state/errors`. */
+    GPtrArray *waiting;             /* struct call: see waiting.c */
     atomic_uint n_waiting;
     atomic_bool told; /* to look at them again */
     pthread_mutex_t lock;

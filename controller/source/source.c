@@ -41,7 +41,7 @@ int source_find(const struct source_options *o, struct source *ret, char **ret_w
     if (o->norepair && !ret->kind.is_cluster_dir)
         return explain(-EINVAL, ret_why, "-o norepair applies only to a cluster directory");
     if (o->autocreate && !ret->kind.is_cluster_dir)
-        return explain(-EINVAL, ret_why, "-o autocreate applies only to a cluster directory");
+        return explain(-EINVAL, ret_why, "-o autocreate and -o noautocreate apply only to a cluster directory");
     if (o->chroot && !may_have_chroots(ret))
         return explain(-EINVAL, ret_why,
                 "--chroot applies only to saved ZooKeeper data, dumps and cluster directories; for a running ensemble, "

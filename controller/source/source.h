@@ -24,7 +24,7 @@ struct source_options {
     enum source_use use;
     bool read_only, write, adopt, raw; /* -o */
     bool norepair;                     /* -o norepair */
-    bool autocreate;                   /* -o autocreate */
+    bool autocreate;                   /* -o autocreate or -o noautocreate */
     bool broker_files;                 /* -b */
     bool brokers;                      /* --brokers */
     const GPtrArray *broker_paths;     /* char *, those of -b */

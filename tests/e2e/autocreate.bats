@@ -1,4 +1,4 @@
-# With -o autocreate, a Metadata request creates the topics that it names. tests/java/autocreate.bats has a real client.
+# A Metadata request creates the topics that it names. tests/java/autocreate.bats has a real client.
 load ../lib/mount
 
 UNKNOWN=3 NO_LEADER=5 INVALID_TOPIC=17 TOO_FEW_BROKERS=38 INVALID_REQUEST=42 UNKNOWN_ID=100
@@ -29,7 +29,7 @@ size_of() { field "brokers/topics/$1/.data" '.partitions | "\(length)x\(.["0"] |
 creations() { sed -n 's/.* \(broker . auto-created .*\) at 127.0.0.1 port [0-9]*$/\1/p' .state/events; }
 
 @test "a deleted topic comes back without its config, and the events name the client" {
-    start -o autocreate,confirm=all,guard
+    start -o confirm=all,guard
     client 1 "connect().ask('CreateTopics', 7, timeoutMs=30000,
     Topics=[{'Name': 't', 'NumPartitions': 3, 'ReplicationFactor': 3, 'Configs': [{'Name': 'flush.ms', 'Value': '5'}]}])"
     is "$(ask 2 t) $(size_of t) $(creations)" '0 3x3 '
@@ -41,9 +41,9 @@ creations() { sed -n 's/.* \(broker . auto-created .*\) at 127.0.0.1 port [0-9]*
     is "$(cat .state/errors .state/tables/problems)" ''
 }
 
-@test "control: without the option, no topic is created" {
+@test "control: with -o noautocreate, no topic is created" {
     new_cluster auto.create.topics.enable=true
-    start
+    start -o autocreate,noautocreate
     is "$(ask 1 t) $(client 1 'print(*ask(connect(), 1, ["t"]))') $(topics)" "$UNKNOWN $UNKNOWN "
 }
 
@@ -51,7 +51,7 @@ creations() { sed -n 's/.* \(broker . auto-created .*\) at 127.0.0.1 port [0-9]*
     echo auto.create.topics.enable=false >>"$C/server-1.properties"
     printf '%s\n' auto.create.topics.enable=TRUE num.partitions=2 default.replication.factor=3 >>"$C/server-2.properties"
     echo num.partitions=4 >>"$C/server-3.properties"
-    start -o autocreate
+    start
     is "$(ask 1 a) $(ask 2 b) $(ask 3 c)" "$UNKNOWN $NO_LEADER $NO_LEADER"
     is "$(topics) $(size_of b) $(size_of c)" 'b c 2x3 4x1'
     kill_broker 1
@@ -60,7 +60,7 @@ creations() { sed -n 's/.* \(broker . auto-created .*\) at 127.0.0.1 port [0-9]*
 }
 
 @test "only a request that names a topic and allows its creation creates it" {
-    start -o autocreate
+    start
     run -0 client 1 "
 b = connect(client_id=None)
 print(*[code for version in (0, 3, 4, 12) for code in ask(b, version, [f'v{version}'], allow=False)])
@@ -74,7 +74,7 @@ print(*[t['ErrorCode'] for t in b.ask('Metadata', 12, Topics=by_id, AllowAutoTop
 }
 
 @test "each topic of a request has its own result" {
-    start -o autocreate
+    start
     topic old.name '{"0":[1]}'
     mkdir brokers/topics/unfinished
     echo flush.ms=5 >config/topics/a.b
@@ -86,7 +86,7 @@ print(*[t['ErrorCode'] for t in b.ask('Metadata', 12, Topics=by_id, AllowAutoTop
 }
 
 @test "a topic comes back only after its deletion has ended" {
-    start -o autocreate
+    start
     topic t '{"0":[1,3]}'
     kill_broker 3
     delete_topic t
@@ -100,7 +100,7 @@ print(*[t['ErrorCode'] for t in b.ask('Metadata', 12, Topics=by_id, AllowAutoTop
 @test "internal topics have their own settings" {
     new_cluster offsets.topic.num.partitions=2 offsets.topic.segment.bytes=5000 transaction.state.log.num.partitions=3 \
         transaction.state.log.replication.factor=2 transaction.state.log.min.isr=1
-    start -o autocreate
+    start
     is "$(ask 1 __consumer_offsets __transaction_state __cluster_metadata)" "$NO_LEADER $NO_LEADER $INVALID_REQUEST"
     is "$(size_of __consumer_offsets) $(size_of __transaction_state)" '2x3 3x2'
     is "$(field config/topics/__consumer_offsets '[.config[]]')" compact,producer,5000
@@ -108,7 +108,7 @@ print(*[t['ErrorCode'] for t in b.ask('Metadata', 12, Topics=by_id, AllowAutoTop
 }
 
 @test "clients that ask at the same time create each topic once" {
-    start -o autocreate
+    start
     run -0 client 2 "
 from concurrent.futures import ThreadPoolExecutor
 names = [f't{i}' for i in range(10)]
@@ -121,24 +121,37 @@ print({code for codes in responses for code in codes} - {0})"
 }
 
 @test "a creation that the store refuses is an error with a reason" {
-    start -o autocreate
+    start
     rm "$C/metadata/data.mdb"
     is "$(ask 1 t) $(topics) $(creations)" '-1  '
     grep 'EIO /brokers/topics/t: broker 1 cannot create this topic for client "app"' .state/errors
 }
 
-@test "with -o adopt, a client creates a topic only if the mount has -o listen" {
-    start -o autocreate,adopt
-    is "$(ask 1 t) $(topics)" "$UNKNOWN "
-    cd /
-    stop_kafkafs
+@test "with -o adopt, a client creates a topic only if the mount has -o listen and -o autocreate" {
+    for options in adopt,autocreate adopt,listen=127.0.0.1; do
+        start -o "$options"
+        is "$(ask 1 t) $(topics)" "$UNKNOWN "
+        cd /
+        stop_kafkafs
+    done
     start -o autocreate,adopt,listen=127.0.0.1
     is "$(ask 1 t) $(topics)" "$NO_LEADER t"
 }
 
-@test "the option applies only to a cluster directory" {
+@test "the options apply only to a cluster directory" {
     start
     mkdir "$W/second"
-    refused '-o autocreate applies only to a cluster directory' \
-        "$KAFKAFS" -o autocreate "kafka://$(<.state/bootstrap)" "$W/second"
+    for option in autocreate noautocreate; do
+        refused 'apply only to a cluster directory' "$KAFKAFS" -o "$option" "kafka://$(<.state/bootstrap)" "$W/second"
+    done
+}
+
+@test "a kafka:// mount creates no topic that it looks for" {
+    start
+    # shellcheck disable=SC2016 # The command expands its own variables.
+    run -0 "$KAFKAFS" -o write --run "kafka://$(<.state/bootstrap)" -- bash -c 'for t in absent __consumer_offsets; do
+        cat {brokers,config,.state}/topics/$t; mkdir admin/delete_topics/$t; echo flush.ms=5 >>config/topics/$t
+    done; cat .state/{status,check,metrics} .state/tables/*; true'
+    is "$(topics)$(creations)" ''
+    is "$(ask 1 absent) $(topics)" "$NO_LEADER absent"
 }

@@ -269,16 +269,18 @@ delete_through_kafka() {
     is "$(grep -c -e --wait .state/errors)" "$count"
 }
 
-@test "--run names a hosted cluster in the variables of the bats library, unless they are set" {
+@test "--run names a hosted cluster in the variables of the bats library, whatever they were" {
     local show='echo "${KAFKAFS_CLUSTER-unset} ${KAFKAFS_BOOTSTRAP-unset}"'
     cd "$W"
     is "$("$KAFKAFS" --run "kafka://$(cat "$M/.state/bootstrap")" -- sh -c "$show")" 'unset unset'
     stop_kafkafs
+    export KAFKAFS_CLUSTER=a KAFKAFS_BOOTSTRAP=b
     run -0 "$KAFKAFS" --run cluster -- sh -c "$show; cat .state/bootstrap"
     is "${lines[0]}" "$C ${lines[1]}"
-    is "$(KAFKAFS_CLUSTER=a KAFKAFS_BOOTSTRAP=b "$KAFKAFS" --run cluster -- sh -c "$show")" 'a b'
+    is "$("$KAFKAFS" -o listen=none --run cluster -- sh -c "$show")" "$C "
+    is "$("$KAFKAFS" -o ro --run cluster -- sh -c "$show")" "$C "
     mkdir no-brokers
     run -0 "$KAFKAFS" --run no-brokers -- sh -c "$show"
-    is "${lines[-1]}" "$W/no-brokers unset"
+    is "${lines[-1]}" "$W/no-brokers "
     [[ $output != *bootstrap* ]]
 }

@@ -1,11 +1,11 @@
-# Kafka's Java clients on hosted brokers with -o autocreate.
+# Kafka's Java clients create topics on hosted brokers.
 export BATS_TEST_TIMEOUT=${BATS_TEST_TIMEOUT:-300}
 load ../lib/mount
 load ../lib/jvm
 
 setup() {
     new_cluster num.partitions=2
-    start_kafkafs -o autocreate
+    start_kafkafs
 }
 
 @test "a producer brings a deleted topic back, and a consumer that declines creates none" {
