@@ -327,3 +327,17 @@ assert gone["ErrorCode"] == 0, gone' "$(field brokers/ids/1 .port)"
     refused "$EBUSY" confirm "$ID"
     held '*; t-0 keeps a replica on broker 2, which is down; would warn: *' 'plan t 0 2 >admin/reassign_partitions'
 }
+
+@test "a confirmed throttle reports to its confirmation, and not to the held call, which has ended" {
+    local rate
+    remount -o wait=strict,confirm=all
+    echo paused >.state/brokers/3/replication
+    held '*' 'plan t 0 1,3 >admin/reassign_partitions'
+    confirm "$ID"
+    for rate in $(seq 40); do
+        held '*' "echo ${rate}M >.state/admin/throttle"
+        confirm "$ID"
+    done
+    is "$(field config/brokers/3 '.config["follower.replication.throttled.rate"]')" 40000000
+    run -1 grep CRITICAL "$W/daemon.log"
+}

@@ -309,6 +309,7 @@ static void plan_confirmation(
     struct request again = w->request;
     __attribute__((cleanup(review_clear))) struct review review;
     again.arrived_ms = request->arrived_ms;
+    again.report = request->report;
     bool passed = replan(a, planner, &again, (struct consent){&w->review, request->user, ids}, &review, ret);
     bool undecided = !passed && review.doubt && g_strcmp0(review.doubt, w->review.doubt) != 0;
     if (undecided)

@@ -134,6 +134,7 @@ static struct held_write *write_new(const struct request *request, struct review
     w->request.dry_run = false;
     w->request.follows_lines = false;
     w->request.agreed = NULL;
+    w->request.report = NULL; /* It ends with the held call. The confirmation brings its own. */
     w->review = *review;
     w->size = sizeof *w + review_size(review) + (w->request.value ? w->request.value->len : 0);
     *review = (struct review){0};
