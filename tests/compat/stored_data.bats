@@ -277,9 +277,20 @@ edited_directory_applies() {
     stop_kafkafs
 }
 
+# Runs the script as the command that --run has printed.
+undo_script_reverts() {
+    mount_writable -o guard
+    show_undoable "$M" | diff "$OLD.after" -
+    run -1 cmp "$OLD.before" "$OLD.after"
+    XDG_STATE_HOME=$W/state "$KAFKAFS" -o write --run "kafka://$(<"$M/.state/bootstrap")" -- sh "$OLD.undo" 3>&- 4>&-
+    settle
+    show_undoable "$M" | diff "$OLD.before" -
+    stop_kafkafs
+}
+
 # bats test_tags=slow
 @test "directories and clones have every node, with its data and stat fields" {
-    for_each opens_whole cluster clone kraft-clone kafka-clone offsets-clone watched managed limited
+    for_each opens_whole cluster clone kraft-clone kafka-clone offsets-clone watched managed limited changed
 }
 
 # bats test_tags=slow
@@ -439,6 +450,31 @@ edited_directory_applies() {
 
 @test "an edited directory with .kafkafsignore gives the same lines, and applies with the old file of --expect" {
     for_each edited_directory_applies managed
+}
+
+@test "the field delete of 17f95af deletes only the topic with its id" {
+    unpack 17f95af managed
+    is "$(grep -c '"delete"' "$OLD.edit/topics.json")" 3
+    mount_writable
+    [ -d "$M/brokers/topics/retired" ]
+    on_directory --apply "$OLD.edit" --expect="$OLD.changes"
+    settle
+    D=$C gone retired
+    [ -d "$M/brokers/topics/recreated" ]
+}
+
+@test "the field path of 17f95af gives an empty cluster the full names" {
+    local long
+    long=long$(printf 'x%.0s' {1..300})
+    unpack 17f95af managed
+    saved_directory_fills_an_empty_cluster
+    "$KAFKAFS" --dump "$C" >"$W/dump"
+    grep "^/config/clients/$long .*producer_byte_rate" "$W/dump"
+    grep "^/kafka-acl/Group/$long .*User:anna" "$W/dump"
+}
+
+@test "a saved undo script reverts configs, quotas, ACLs, offsets and a move" {
+    for_each undo_script_reverts changed
 }
 
 @test "long and encoded names of c748ae4 keep their files" {

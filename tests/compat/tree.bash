@@ -32,3 +32,14 @@ show_managed() (
                 | select(.key | startswith("SCRAM") | not) | "\(input_filename) \(.key)=\(.value)"' {} +
     } | LC_ALL=C sort
 )
+
+# show_undoable MOUNTPOINT: the same, and the brokers' configs, the assignments and the committed offsets with their metadata.
+show_undoable() (
+    set -o pipefail
+    show_managed "$1" && cd "$1" || exit
+    {
+        find config/brokers -type f -exec jq -r '.config | to_entries[] | "\(input_filename) \(.key)=\(.value)"' {} + &&
+            jq -r '"\(input_filename) \(.partitions | to_entries | sort_by(.key) | map(.value))"' brokers/topics/*/.data &&
+            grep -r . consumers
+    } | LC_ALL=C sort
+)
