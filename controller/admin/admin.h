@@ -16,7 +16,7 @@
  *   names the changes for which an old Kafka needs zk://.
  *
  * Every operation fills in a zeroed struct plan (fs/tree/policy.h) with a refusal, a transaction, or nothing to do. It
- * borrows its arguments. Without `checks_writes` it does no I/O, unless its comment says so. With `checks_writes` it
+ * borrows its arguments. Without `as_live` it does no I/O, unless its comment says so. With `as_live` it
  * waits for brokers. With `strict`, a deletion can also wait for them.
  *
  * The comments in this directory use these words:
@@ -53,16 +53,18 @@ struct admin {
     void *random_ctx;
     uint64_t (*memory_limit)(void);      /* fs/base/memory_limit.h; NULL unless brokers are hosted */
     struct journal *events, *errors;     /* `.state/events` and `.state/errors` */
-    struct undo_script *undo;            /* NULL without `checks_writes` */
+    struct undo_script *undo;            /* NULL without `as_live` */
     struct mover *mover;                 /* reassign/mover/mover.h; NULL only in tests */
     struct bare_topics *bare_topics;     /* topics/bare_topics.h; NULL only in tests */
-    struct last_reads *last_reads;       /* last_reads.h; NULL without `checks_writes` */
-    struct awaited_deletions *deletions; /* topics/awaited_deletions.h; NULL without --wait */
-    /* Whether to refuse writes that cannot take effect, and to record the others (record.h). It is true on a live
-     * cluster, and on a hosted one with -o guard or -o confirm. */
-    bool checks_writes;
-    bool guard;  /* refuse writes that look like accidents; only with `checks_writes` */
-    bool strict; /* refuse requests that the cluster would drop, instead of warning of them */
+    struct last_reads *last_reads;       /* last_reads.h; NULL without `as_live` */
+    struct awaited_deletions *deletions; /* topics/awaited_deletions.h; NULL with --wait=none */
+    /* Whether to refuse what would have no effect. That is so on every source, except for the requests of Kafka's
+     * clients, which Kafka would carry out, and for the values of a saved tree (namespace/actions.c). */
+    bool strict;
+    /* Whether to treat writes as on a live cluster: to warn of their risks, notify the brokers, and record them
+     * (record.h). On a hosted cluster, that needs -o guard or -o confirm. */
+    bool as_live;
+    bool guard; /* refuse writes that look like harmful accidents; only with `as_live` */
 
     /* -o confirm (confirm/confirm.h) */
     enum confirm_mode confirm;

@@ -1,6 +1,6 @@
 #pragma once
 /* The audit record of one change: lines in `.state/events` and the system log, and steps in `.state/undo`. Only a mount
- * with admin.checks_writes keeps records. A record is written when the operation and its transaction have ended, unless
+ * with admin.as_live keeps records. A record is written when the operation and its transaction have ended, unless
  * nothing can have changed. */
 #include "controller/admin/admin.h"
 #include "controller/admin/undo_script.h"

@@ -72,7 +72,7 @@ static void run_steps(const struct admin *a, const struct operation *type, void 
         run_review_steps(a, type, way, op, plan);
     if (plan->type != PLAN_TXN)
         return;
-    if (!a->checks_writes) {
+    if (!a->as_live) {
         way->execute(a, op, plan);
         return;
     }

@@ -1,6 +1,7 @@
 #include "controller/admin/write.h"
 
 #include "controller/admin/topics/topic_readers.h"
+#include "fs/tree/work_report.h"
 
 struct admin write_begin(
         const struct admin *shared, struct write_context *w, const struct request *request, struct review *review)
@@ -21,6 +22,18 @@ struct admin write_begin_step(const struct admin *shared, struct write_context *
     a.guard = false;
     w->is_step = w->has_prepared = w->query->has_fresh_tree = true;
     return a;
+}
+
+char *write_original_path(const struct admin *a)
+{
+    const struct request *r = a->write->request;
+    return r && r->stem > 0 ? g_strndup(r->new_path ? r->new_path : r->path, r->stem) : NULL;
+}
+
+void write_await(const struct admin *a, const char *path, const char *name)
+{
+    if (a->write->request && admin_kind(a).hosted_brokers)
+        work_report_await(a->write->request->report, path, name);
 }
 
 void write_prepare_connections(const struct admin *a)

@@ -33,6 +33,11 @@ struct admin write_begin(
  * first step and after the last, so the operations skip those polls. Each request has its own deadline. The guard
  * against changing a protected key is off, because somebody reviews the files that are applied. */
 struct admin write_begin_step(const struct admin *shared, struct write_context *w);
+/* If the write goes to a temporary file, such as F.new, returns the path F, to be freed. Otherwise it returns NULL. */
+char *write_original_path(const struct admin *a);
+/* Makes the write fail if a hosted cluster drops its work on `name`, which it asks for through `path` (work_report.h).
+ */
+void write_await(const struct admin *a, const char *path, const char *name);
 /* On kafka://, starts to open the connection that will carry the change, so that connecting overlaps with the reads. It
  * does not wait. */
 void write_prepare_connections(const struct admin *a);

@@ -229,3 +229,11 @@ char *config_encoded_path(const struct dialect *d, const char *path)
     g_autofree char *encoded = g_strjoinv("/", names);
     return strcmp(encoded, path) != 0 ? g_steal_pointer(&encoded) : NULL;
 }
+
+bool config_edits_set_keys(const GArray *edits)
+{
+    for (guint i = 0; edits && i < edits->len; i++)
+        if (g_array_index(edits, struct config_edit, i).op != CONFIG_DELETE)
+            return true;
+    return false;
+}

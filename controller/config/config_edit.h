@@ -37,6 +37,8 @@ struct alter_config {
     bool validate_only;       /* the plan is a refusal, or nothing */
 };
 
+/* Returns whether the edits, which may be NULL, do more than remove keys. */
+bool config_edits_set_keys(const GArray *edits);
 /* What the edits make of a password for this key, or NULL. */
 const struct credential *config_credential(const struct alter_config *op, const char *key);
 

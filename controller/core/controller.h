@@ -54,6 +54,7 @@ struct controller_env {
     /* ---- telling people ---- */
     void (*event)(void *ctx, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
     void (*error)(void *ctx, int err, const char *path, const char *fmt, ...) __attribute__((format(printf, 4, 5)));
+    void (*dropped)(const char *path, const char *name, const char *why); /* as work_report_drop(); may be NULL */
 };
 
 /* Names: kafka.controller.*Event. What carries no name here reads the tree when handled, as Kafka's handlers do. */

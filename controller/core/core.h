@@ -64,3 +64,6 @@ bool controller_repairs(struct controller *c, enum repair repair, const char *pa
 #define emit(c, fmt, ...)                                                                                              \
     ((c)->moved ? (void)0 : (c)->env.event((c)->env.ctx, "controller %d " fmt, (c)->broker_id, __VA_ARGS__))
 #define complain(c, err, path, ...) ((c)->env.error((c)->env.ctx, err, path, __VA_ARGS__))
+/* Fails the waiting writes that have asked, through the znode `path`, for work on the topic or on one partition of it.
+ * `partition` is -1 for the whole topic. */
+void fail_writers(const struct controller *c, const char *path, const char *topic, int32_t partition, const char *why);

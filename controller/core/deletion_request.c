@@ -137,8 +137,9 @@ void topic_deletion(struct controller *c, GHashTable *names)
         g_ptr_array_add(err ? refused : good, requests->pdata[i]);
         if (err) {
             g_autofree char *path = g_strconcat("/admin/delete_topics/", name, NULL);
-            complain(c, err, path, "%s; the deletion request was removed",
-                    err == ENOENT ? "the topic does not exist" : "delete.topic.enable is false");
+            const char *why = err == ENOENT ? "the topic does not exist" : "delete.topic.enable is false";
+            complain(c, err, path, "%s; the deletion request was removed", why);
+            fail_writers(c, "/admin/delete_topics", name, -1, why);
         }
     }
     deletion_client_delete_markers(c, refused);

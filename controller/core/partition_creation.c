@@ -154,6 +154,7 @@ static void take_creation(struct controller *c, struct creation *n, const struct
         g_autofree char *path = partition_state_path(p);
         n->done = true;
         complain(c, zerr_errno(txn->rc), path, "the partition could not be created: %s", zerr_name(txn->rc));
+        fail_writers(c, "/brokers/topics", p->topic->ref->name, -1, "a partition could not be created");
     }
 }
 
@@ -195,6 +196,8 @@ static bool is_unknown(struct controller *c, const struct partition *p)
     complain(c, EEXIST, path,
             "the partition was not created: log dirs already hold messages for a partition of this name, and there is "
             "no partition state to identify its leader");
+    fail_writers(c, "/brokers/topics", p->topic->ref->name, -1,
+            "log dirs already hold messages under this name. Its znode stays; remove it, and choose another name");
     return true;
 }
 

@@ -39,6 +39,7 @@ static void elect_preferred(struct controller *c, GPtrArray *partitions)
         const struct partition *p = left->pdata[i];
         complain(c, EAGAIN, FILE_PATH, "%s-%d: PREFERRED_LEADER_NOT_AVAILABLE: broker %d is not online or not in sync",
                 p->topic->ref->name, p->id, p->replicas->id[0]);
+        fail_writers(c, FILE_PATH, p->topic->ref->name, p->id, "its preferred replica is not online or not in sync");
     }
 }
 
@@ -74,6 +75,7 @@ void replica_leader_election(struct controller *c)
         const char *why = why_not(c, e, p);
         if (why) {
             complain(c, EINVAL, FILE_PATH, "%s-%d: %s", e->topic, e->partition, why);
+            fail_writers(c, FILE_PATH, e->topic, e->partition, why);
         } else if (is_needed(p)) {
             g_ptr_array_add(partitions, p);
         }

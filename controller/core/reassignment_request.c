@@ -59,10 +59,9 @@ static void leave_out_without_state(struct controller *c, GArray *entries, GHash
         /* With -o norepair, a partition that is taken for its removed predecessor is offline without a state. */
         bool had_state = p && (p->has_leadership || p->status == PARTITION_OFFLINE);
         if (had_state && p->reassigning && !g_hash_table_contains(refused, e) && partition_state_is_missing(c, p)) {
-            complain(c, ENOENT, REASSIGN_PARTITIONS,
-                    "%s-%d was skipped: its partition state was removed; to move it, elect a new controller (rm "
-                    "controller)",
-                    e->topic, e->partition);
+            const char *why = "its partition state was removed; to move it, elect a new controller (rm controller)";
+            complain(c, ENOENT, REASSIGN_PARTITIONS, "%s-%d was skipped: %s", e->topic, e->partition, why);
+            fail_writers(c, REASSIGN_PARTITIONS, e->topic, e->partition, why);
             g_hash_table_add(refused, e);
         }
     }
@@ -85,6 +84,7 @@ static GPtrArray *process_file(struct controller *c, bool is_new)
                     e->partition, why);
         } else if (why) {
             complain(c, EINVAL, REASSIGN_PARTITIONS, "%s-%d was skipped: %s", e->topic, e->partition, why);
+            fail_writers(c, REASSIGN_PARTITIONS, e->topic, e->partition, why);
             g_hash_table_add(refused, e);
         } else if (is_new || !is_running(c, p, e)) {
             g_ptr_array_add(partitions, p);

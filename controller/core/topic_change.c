@@ -69,7 +69,11 @@ static void create_partitions(struct controller *c, GPtrArray *partitions)
     partitions_change_state(c, partitions, PARTITION_NEW);
     for (guint i = 0; i < partitions->len; i++) {
         if (is_taken_for_predecessor(c, partitions->pdata[i])) {
-            partition_change_state(c, partitions->pdata[i], PARTITION_OFFLINE);
+            struct partition *p = partitions->pdata[i];
+            partition_change_state(c, p, PARTITION_OFFLINE);
+            fail_writers(c, "/brokers/topics", p->topic->ref->name, -1,
+                    "it still knows an earlier topic of this name, whose znodes were removed. The new znode stays; for "
+                    "the way out: cat .state/check");
         }
     }
     replicas_change_state(c, replicas, REPLICA_NEW);
@@ -259,6 +263,7 @@ static void revert_additions(struct controller *c, struct topic *t, const struct
         return;
     }
     complain(c, EBUSY, path, "the topic is being deleted, so the added partitions were removed");
+    fail_writers(c, "/brokers/topics", t->ref->name, -1, "it is being deleted, so the added partitions were removed");
     struct topic_assignment *out = topic_encode(t);
     out->unknown = g_strdup(a->unknown);
     struct txn *txn = fenced_txn(c);

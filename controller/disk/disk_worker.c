@@ -208,6 +208,8 @@ static void do_batch(struct disk_worker *w, struct disk_job *job)
         bool fatal = false;
         t->err = do_task(w, batch->work, t, &fatal);
         log_dir_alive(w->dir);
+        if (w->config.settle)
+            settle_note_progress(w->config.settle, job->gen);
         if (t->err < 0 && fatal)
             disk_batch_fail(batch, i, t->err,
                     g_strdup_printf("%s/%s-%d: %s", w->config.path, t->topic->name, t->partition, g_strerror(-t->err)));

@@ -48,6 +48,7 @@ void disk_job_free(struct disk_job *job);
 struct disk_worker_config {
     const char *path;
     struct watcher *watcher; /* NULL: none */
+    struct settle *settle;   /* is told of each task that is done; may be NULL */
     uint64_t watch_key;      /* for the watcher's reports */
     int dir;                 /* the owner's number of it */
     int64_t delete_delay_ms;

@@ -2,6 +2,7 @@
 #include "controller/engine/controller_thread_core.h"
 #include "fs/base/clock.h"
 #include "fs/tree/mirror.h"
+#include "fs/tree/work_report.h"
 
 #include <stdlib.h>
 #include <sys/random.h>
@@ -154,5 +155,6 @@ struct controller_env candidate_env(struct candidate *candidate)
             .timer = env_timer,
             .event = env_event,
             .error = env_error,
+            .dropped = work_report_drop,
     };
 }

@@ -306,7 +306,8 @@ static void config_processed(void *ctx, const char *path, const char *why)
 {
     const struct incarnation *inc = ctx;
     g_autofree char *part = g_strdup_printf("%d %s", inc->broker->id, path);
-    g_autofree char *text = why ? g_strdup_printf("broker %d %s", inc->broker->id, why) : NULL;
+    g_autofree char *text =
+            why ? g_strdup_printf("the change stays stored, but broker %d %s", inc->broker->id, why) : NULL;
 
     work_report_note(inc->engine->report, part, text);
 }

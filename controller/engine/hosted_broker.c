@@ -1,6 +1,8 @@
 #include "controller/engine/hosted_broker.h"
 #include "fs/base/relocation.h"
 #include "fs/base/text.h"
+#include "fs/tree/path.h"
+#include "fs/tree/work_report.h"
 
 struct hosted_broker *hosted_new(struct engine *e, int32_t id, const char *file)
 {
@@ -95,7 +97,9 @@ void hosted_fail(struct hosted_broker *h, int err, char *why)
     if (!h->fault) /* a log dir that failed before is the cause */
         hosted_set_fault(h, why);
     journal_event(h->engine->config.events, "%s failed: %s", name, why);
-    journal_error(h->engine->config.errors, err, path, "%s is not running: %s", name, why);
+    g_autofree char *text = g_strdup_printf("%s is not running: %s", name, why);
+    journal_error(h->engine->config.errors, err, path, "%s", text);
+    work_report_drop("/brokers/ids", path_name(path), text);
 }
 
 void hosted_note_unused_file(struct engine *e, const char *file, const char *why)

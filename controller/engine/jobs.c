@@ -143,6 +143,7 @@ int inc_start_worker(struct incarnation *inc, int dir)
     struct inc_dir *d = &inc->dirs[dir];
     struct disk_worker_config config = {.path = d->path,
             .watcher = inc->engine->watcher,
+            .settle = inc->engine->config.settle,
             .watch_key = inc->key,
             .dir = dir,
             .delete_delay_ms = inc->config->file_delete_delay_ms,

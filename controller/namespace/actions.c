@@ -111,10 +111,12 @@ int actions_may_write(const char *path, bool creates, char **ret_why)
 static void plan_clean_write(const struct actions *a, const struct request *r, struct plan *ret)
 {
     const struct path_row *row = path_row_of(r->path);
-    if (row->format != FORMAT_OPAQUE && r->value->len == 0) {
+    bool is_blank = strspn(r->value->data, " \t\r\n\v\f") == r->value->len;
+    if (row->format != FORMAT_OPAQUE && is_blank && r->type != REQ_APPEND) {
         g_autoptr(Bytes) old = lookup_data(a->admin.mirror, r->path);
         if (r->type == REQ_SET && old)
-            ret->type = PLAN_NOTHING; /* the old value stays until there is a new one */
+            plan_refuse(ret, EINVAL, "an empty value changes nothing: the old value stays%s",
+                    row->flags & PATH_ENTITY ? ". To remove a key, append KEY= with >>" : "");
         else
             plan_refuse_with(ret, EINVAL, schema_why_needed(r->path, r->type == REQ_SET));
         return;
@@ -144,7 +146,7 @@ static void plan_appended_acls(const struct actions *a, const struct request *r,
         const struct acl_resource *resource, struct plan *ret)
 {
     g_autoptr(Bytes) stored = lookup_data(a->admin.mirror, r->path);
-    bool is_first = !a->admin.checks_writes && (!stored || stored->len == 0);
+    bool is_first = !a->admin.as_live && (!stored || stored->len == 0);
     g_autoptr(cJSON) doc = is_first ? json_parse_with_nul(clean->value->data, clean->value->len, NULL) : NULL;
     if (!doc) {
         plan_acl_append(&a->admin, r, resource, ret);
@@ -268,8 +270,6 @@ static void plan_rename(const struct actions *a, const struct request *r, struct
         admin_merge_plans(ret, &removal);
     else if (ret->type == PLAN_NOTHING && ret->reason)
         plan_refuse_with(ret, EINVAL, g_steal_pointer(&ret->reason));
-    else if (ret->type == PLAN_NOTHING && path_row_of(r->new_path)->flags & PATH_ENTITY)
-        plan_refuse(ret, EINVAL, "%s cannot be empty; to remove a key, append KEY= with >>", r->new_path);
     else if (ret->type == PLAN_NOTHING)
         plan_refuse(ret, EINVAL, "%s cannot be empty", r->new_path);
 }
@@ -290,7 +290,8 @@ static void plan_create(const struct actions *a, const struct path_row *row, con
         plan_sequential(r->path, NULL, ret);
     else
         plan_default(a->admin.mirror, r, ret);
-    g_autofree char *meant = ret->type == PLAN_TXN ? schema_meant_path(r->path) : NULL;
+    g_autofree char *meant =
+            ret->type == PLAN_TXN && (row->flags & PATH_NOT_KAFKAS) ? schema_meant_path(r->path) : NULL;
     if (meant)
         plan_warn(ret, "Kafka ignores this node; did you mean %s?", meant + 1);
 }
@@ -368,6 +369,22 @@ static void plan_for_source(const struct actions *a, const struct request *reque
     plain_edit_review(&a->admin, request->raw, ret);
 }
 
+/* The values of a saved tree were stored once, so they are stored again even if they have no effect. Its requests are
+ * old: a delete marker would delete today's topic of that name, and a plan may be for a topic that is gone. */
+static void plan_saved_tree(struct actions *a, const struct request *r, struct plan *ret)
+{
+    const char *path = r->new_path ? r->new_path : r->path;
+    a->admin.strict = path_has(path, PATH_REQUEST);
+    if (marked_topic(path) || (r->value && strcmp(path, "/admin/delete_topics") == 0))
+        plan_refuse(ret, EPERM, "a saved delete marker starts no deletion; to start one, use mkdir");
+    else
+        plan_for_source(a, r, ret);
+    if (a->admin.strict && ret->type == PLAN_REFUSE) {
+        plan_refuse(ret, 0, "not copied: %s", ret->reason ? ret->reason : g_strerror(ret->err));
+        ret->type = PLAN_NOTHING;
+    }
+}
+
 static void plan_restoration(const struct actions *a, const struct request *r, struct plan *ret)
 {
     if (restored_refuse_overwrite(&a->admin, r, ret))
@@ -410,14 +427,17 @@ void actions_plan_reviewed(
         plan_state_write(a, request, ret);
     else if (request->context == CONTEXT_RESTORATION)
         plan_restoration(a, request, ret);
+    else if (request->in_saved_tree && !a->admin.as_live)
+        plan_saved_tree(&writing, request, ret);
     else
         plan_for_source(a, request, ret);
     record_close(request, ret);
-    bool mount_notifies = admin_kind(&a->admin).live ? !request->raw : a->notify || a->admin.checks_writes;
+    bool mount_notifies = admin_kind(&a->admin).live ? !request->raw : a->notify || a->admin.as_live;
     bool adds_notifications = mount_notifies && ret->type == PLAN_TXN && !ret->carried_out && !write.has_notifications;
-    notified_topic_check(&a->admin, request, adds_notifications, ret);
-    if (adds_notifications)
-        notifications_add(ret->txn, /* encode= */ a->admin.checks_writes);
+    if (adds_notifications) {
+        notified_topic_warn(&a->admin, request, ret);
+        notifications_add(ret->txn, /* encode= */ a->admin.as_live);
+    }
     mover_join(&a->admin, ret);
     bare_topics_follow_plan(a->admin.bare_topics, request, ret);
     if (ret->type == PLAN_COMMAND) /* It runs when `writing` has gone. */

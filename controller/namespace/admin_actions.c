@@ -8,8 +8,6 @@
 #include "controller/admin/write.h"
 #include "controller/kafka/lookup.h"
 #include "controller/config/log_level.h"
-#include "controller/admin/reassign/mover/mover.h"
-#include "controller/kafka/staged.h"
 #include "controller/namespace/acl_text.h"
 #include "controller/namespace/config_text.h"
 #include "controller/namespace/notified_topic.h"
@@ -58,6 +56,18 @@ static void hint_at_data_file(struct mirror *tree, const char *user, struct plan
     ret->hint = g_string_free(hint, FALSE);
 }
 
+/* Kafka itself stores a JSON config before its topic, but lines for a missing topic are a typo. They may still remove
+ * the keys of such a config, or go to a temporary file. On kafka://, the operation refuses them, after a new reading.
+ */
+static bool refuse_lines_without_topic(const struct admin *a, const char *path, const GArray *edits, struct plan *ret)
+{
+    const char *topic = path_child_of(path, "/config/topics");
+    g_autofree char *original = write_original_path(a);
+    if (!topic || admin_kind(a).polled || (original && lookup_topic_exists(a->mirror, path_name(original))))
+        return false;
+    return (config_edits_set_keys(edits) || !mirror_exists(a->mirror, path)) && missing_topic_refuse(a, topic, ret);
+}
+
 void plan_config_write(const struct actions *a, const struct request *r, struct plan *ret)
 {
     g_autoptr(Bytes) stored = lookup_data(a->admin.mirror, r->path), document = NULL;
@@ -73,15 +83,14 @@ void plan_config_write(const struct actions *a, const struct request *r, struct 
     bool maybe_cut = !g_str_has_suffix(r->value->data, "\n");
     if (err == 0 && !document && path_child_of(r->path, "/config/users"))
         err = password_derive(edits, maybe_cut, &why);
-    bool misplaced = err == 0 && document && !bytes_equal(document, stored) &&
-                     check_misplaced_keys(&a->admin.dialect, document, &why) != 0;
-    if (err != 0 || (misplaced && a->admin.checks_writes)) {
-        plan_refuse_with(ret, misplaced ? EINVAL : err, why);
+    if (err == 0 && document && a->admin.strict && !bytes_equal(document, stored))
+        err = check_misplaced_keys(&a->admin.dialect, document, &why);
+    if (err != 0) {
+        plan_refuse_with(ret, err, why);
         return;
     }
-    if (misplaced)
-        plan_warn(ret, "%s", why);
-    g_free(why);
+    if (!document && refuse_lines_without_topic(&a->admin, r->path, edits, ret))
+        return;
     if (document)
         warn_of_log_levels(&a->admin.dialect, r->path, stored, edits, ret);
     /* A document or a rename is refused if it drops a protected key, such as the retention. For lines that a shell
@@ -139,20 +148,6 @@ static void warn_of_unknown_field(const cJSON *doc, struct plan *ret)
         plan_warn(ret, "the field \"%s\" is not part of a plan and has no effect", text_clip(field));
 }
 
-/* Stores the plan as it was written, without an admin operation. The hosted controller then reads it. */
-static void store_reassignment(
-        const struct admin *a, const struct request *r, struct bytes *stored, GArray *entries, struct plan *ret)
-{
-    plan_stored_value(a->mirror, r, stored, ret);
-    if (ret->type != PLAN_TXN)
-        return;
-    staged_follow_moves(a->mirror, entries, ret);
-    if (a->mover && r->context != CONTEXT_COPY) { /* A copied backup takes over no throttle. */
-        mover_begin_write(a->mover, ret);
-        mover_take_over(a, entries, /* is_trial= */ false, ret);
-    }
-}
-
 bool plan_reassignment(
         const struct actions *actions, const struct request *r, cJSON *doc, struct bytes *stored, struct plan *ret)
 {
@@ -161,23 +156,15 @@ bool plan_reassignment(
     g_autofree char *why = admin_why_log_dirs_change(a, doc);
     if (why) {
         g_autofree char *bootstrap = lookup_bootstrap_option(a->mirror);
-        plan_warn(ret,
+        plan_refuse(ret, EINVAL,
                 "log_dirs other than \"any\" are ignored, and these may change something: %s. To leave them out: jq -c "
                 "'del(.partitions[].log_dirs)'. To apply them, use: kafka-reassign-partitions.sh %s --execute "
                 "--reassignment-json-file FILE",
                 why, bootstrap);
+        return true;
     }
     g_autoptr(GArray) entries = reassignment_entries(stored);
-    /* With --wait=strict, refuse missing partitions. On kafka://, admin_reassign() always does so, after a reread. */
-    if (!admin_kind(a).polled && strict_refuse_partitions(a, entries, EINVAL, ret))
-        return true;
-    bool is_operation = a->checks_writes || mover_is_pacing(a->mover);
-    if (why && a->checks_writes)
-        plan_refuse_with(ret, EINVAL, g_steal_pointer(&ret->reason));
-    else if (is_operation)
-        admin_reassign(a, entries, ret);
-    else if (r->context == CONTEXT_COPY || !admin_refuse_cordoned(a, entries, NULL, ret))
-        store_reassignment(a, r, stored, entries, ret);
+    admin_reassign(a, entries, ret);
     return true;
 }
 
@@ -192,8 +179,7 @@ bool plan_cancellation(const struct actions *a, const struct request *r, struct 
 bool plan_election(const struct actions *a, const struct request *r, cJSON *doc, struct bytes *stored, struct plan *ret)
 {
     g_autoptr(GArray) partitions = NULL;
-    bool is_operation = a->admin.checks_writes || a->admin.strict;
-    if (!is_operation || !partition_list_decode(stored, &partitions, NULL))
+    if (!partition_list_decode(stored, &partitions, NULL))
         return false;
     admin_elect_preferred_leaders(&a->admin, partitions, ret);
     return true;
@@ -205,9 +191,9 @@ bool plan_notification(
         const struct actions *a, const struct request *r, cJSON *doc, struct bytes *stored, struct plan *ret)
 {
     g_autofree char *entity = NULL;
-    if (strict_refuse_notification(&a->admin, stored, ret))
+    if (notified_topic_refuse(&a->admin, stored, ret))
         return true;
-    if (!a->admin.checks_writes || !config_change_decode(stored, &entity, NULL))
+    if (!config_change_decode(stored, &entity, NULL))
         return false;
     g_autofree char *path = g_strconcat("/config/", entity, NULL);
     g_autofree char *encoded = config_encoded_path(&a->admin.dialect, path);
@@ -221,7 +207,7 @@ bool plan_acls(const struct actions *a, const struct request *r, cJSON *doc, str
     struct acl_resource resource;
     acl_resource_of(r->path, &resource);
     g_autoptr(GArray) acls = acls_decode(stored);
-    if (!a->admin.checks_writes)
+    if (!a->admin.as_live)
         return admin_refuse_acl_resource(&a->admin, &resource, acls, ret);
     admin_alter_acls(&a->admin, &(struct alter_acls){resource, .add = acls, .replace = true}, ret);
     return true;
@@ -245,7 +231,7 @@ bool plan_entity_removal(const struct admin *a, const struct request *r, struct 
 
 bool plan_config_removal(const struct actions *a, const struct request *r, struct plan *ret)
 {
-    if (a->admin.checks_writes)
+    if (a->admin.as_live)
         return plan_entity_removal(&a->admin, r, ret);
     /* Without checks, just remove the znode. `u` is prepared only to warn of the throttles that go with it. */
     const struct alter_config op = {.path = r->path, .scope = SCOPE_NODE};

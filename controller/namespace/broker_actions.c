@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include "controller/admin/write.h"
 
 static int32_t broker_of(const char *path)
 {
@@ -52,6 +53,8 @@ bool plan_registration(const struct actions *a, const struct request *r, struct 
         return refuse_registration(r, ret);
     if (ret->command)
         ret->type = PLAN_COMMAND;
+    if (starts) /* The command answers before a restart has begun. */
+        write_await(&a->admin, "/brokers/ids", path_name(r->path));
     return true;
 }
 

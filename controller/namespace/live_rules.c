@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include "controller/admin/write.h"
 #include "controller/config/likely_name.h"
 #include "controller/kafka/staged.h"
 #include "controller/namespace/deletion_marks.h"
@@ -63,23 +64,53 @@ static char *fill_in_name(const char *text, const char *path)
     return g_strjoinv(word, pieces);
 }
 
+/* Clearing the data counts as a removal, because `rm -r` removes a directory's `.data` first. */
+static bool is_removal(const struct op *op)
+{
+    return op->type == OP_DELETE || (op->type == OP_SET && !op->data);
+}
+
+/* Returns why the creation or the new value would have no effect, or NULL. `*ret_err` is the errno of a refusal. */
+static char *why_no_effect(const struct admin *a, const struct op *op, int *ret_err)
+{
+    g_autofree char *encoded = config_encoded_path(&a->dialect, op->path);
+    *ret_err = encoded ? EINVAL : EPERM;
+    if (encoded)
+        return likely_name_encoding_advice(a->mirror, encoded, /* as_file= */ false);
+    /* Only hosted brokers report made-up offsets and sizes (kafka/staged.h). A copied topic can bring their znodes. */
+    if (staged_is_path(op->path))
+        return admin_kind(a).remote_brokers
+                       ? g_strdup("staged values have no effect on a live cluster: leave them out of the copy")
+                       : NULL;
+    const struct znode_rules *rules = &path_row_of(op->path)->znodes;
+    g_autofree char *original = write_original_path(a);
+    if ((op->type == OP_CREATE ? rules->create : rules->set) != ZNODE_NEVER || (original && path_is_known(original)))
+        return NULL;
+    g_autofree char *advice = fill_in_name(rules->instead, op->path), *meant = schema_meant_path(op->path);
+    return meant ? g_strdup_printf("%s; did you mean %s?", advice, meant + 1) : g_steal_pointer(&advice);
+}
+
+void live_rules_refuse_no_effect(const struct admin *a, struct plan *plan)
+{
+    for (size_t i = 0; plan->type == PLAN_TXN && i < plan->txn->n_ops; i++) {
+        const struct op *op = &plan->txn->ops[i];
+        int err;
+        g_autofree char *why = op->type == OP_CHECK || is_removal(op) ? NULL : why_no_effect(a, op, &err);
+        if (why && a->strict)
+            plan_refuse(plan, err, "%s", why);
+        else if (why)
+            plan_warn(plan, "%s", why);
+    }
+}
+
 static bool refuse_op(const struct admin *a, const struct op *op, struct plan *plan)
 {
-    /* Clearing the data counts as a removal, because `rm -r` removes a directory's `.data` first. */
-    bool removes = op->type == OP_DELETE || (op->type == OP_SET && !op->data);
-    g_autofree char *encoded = config_encoded_path(&a->dialect, op->path);
-    if (encoded && !removes)
-        plan_refuse_with(plan, EINVAL, likely_name_encoding_advice(a->mirror, encoded, /* as_file= */ false));
-    if (encoded)
-        return !removes;
+    bool removes = is_removal(op);
     if (removes && refuse_marker_removal(a, op->path, plan))
         return true;
-    /* Only hosted brokers report made-up offsets and sizes (kafka/staged.h). A copied topic can bring their znodes. */
-    if (!removes && a->guard && staged_is_path(op->path)) {
-        if (admin_kind(a).remote_brokers)
-            plan_refuse(plan, EPERM, "staged values have no effect on a live cluster: leave them out of the copy");
-        return plan->type == PLAN_REFUSE;
-    }
+    g_autofree char *encoded = config_encoded_path(&a->dialect, op->path);
+    if (encoded || (!removes && staged_is_path(op->path))) /* live_rules_refuse_no_effect() has judged these. */
+        return false;
     const struct znode_rules *rules = &path_row_of(op->path)->znodes;
     enum znode_rule rule = removes ? rules->remove : op->type == OP_CREATE ? rules->create : rules->set;
     if (rule_allows(a, rule, op))

@@ -1,11 +1,13 @@
 #pragma once
 /*
- * Decides which plain znode edits, meaning those that no admin operation has made, a live cluster accepts. Inside
- * Kafka's part of the tree, such an edit is refused unless the row of its path in paths.c allows it. Pure.
+ * Judges plain znode edits, meaning those that no admin operation has made, by the row of their path in paths.c. Every
+ * source refuses those that would have no effect. A live cluster also refuses those that could do harm. Pure.
  */
 #include "controller/admin/admin.h"
 
-/* Refuses a PLAN_TXN if one of its operations is not allowed. The reason says what to do instead. */
+/* These refuse a PLAN_TXN if one of its operations would have no effect, or is not allowed on a live cluster. The
+ * reason says what to do instead. */
+void live_rules_refuse_no_effect(const struct admin *a, struct plan *plan);
 void live_rules_apply(const struct admin *a, struct plan *plan);
 /* Is this a node that neither the brokers nor the controller read? */
 bool live_rules_is_foreign(const char *path);

@@ -30,28 +30,16 @@ static char *read_notified_topic(const struct admin *a, const struct bytes *valu
     return refresh_topic(a, topic) ? g_strdup(topic) : NULL;
 }
 
-static void check_notification(const struct admin *a, const struct bytes *value, struct plan *plan)
+bool notified_topic_refuse(const struct admin *a, const struct bytes *value, struct plan *plan)
 {
     g_autofree char *topic = read_notified_topic(a, value);
-    if (topic)
-        missing_topic_warn(a, topic, "notification", plan);
+    return topic && missing_topic_refuse(a, topic, plan);
 }
 
-bool strict_refuse_notification(const struct admin *a, const struct bytes *value, struct plan *plan)
+void notified_topic_warn(const struct admin *a, const struct request *r, struct plan *plan)
 {
-    g_autofree char *topic = a->strict ? read_notified_topic(a, value) : NULL;
-    return topic && strict_refuse_topic(a, topic, plan);
-}
-
-void notified_topic_check(const struct admin *a, const struct request *r, bool adds_notification, struct plan *plan)
-{
+    const char *topic = path_child_of(r->new_path ? r->new_path : r->path, "/config/topics");
     /* Do not warn of a removal, which cleans up, or during a copy of a tree, which may create the topic later. */
-    if (plan->type != PLAN_TXN || r->context != CONTEXT_TREE || !r->value)
-        return;
-    const char *path = r->new_path ? r->new_path : r->path;
-    const char *configured = path_child_of(path, "/config/topics");
-    if (configured && adds_notification)
-        missing_topic_warn(a, configured, "configuration", plan);
-    else if (path_child_of(path, "/config/changes"))
-        check_notification(a, r->value, plan);
+    if (topic && r->context == CONTEXT_TREE && r->value)
+        missing_topic_warn(a, topic, plan);
 }

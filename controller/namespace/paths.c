@@ -48,21 +48,21 @@ static bool has_confirm(const struct admin *a)
 /* The rules for creating, setting and removing a znode, and the advice in a refusal. */
 #define RULES(create, set, remove, instead) .znodes = {ZNODE_##create, ZNODE_##set, ZNODE_##remove, instead}
 #define UNREAD RULES(UNREAD, UNREAD, UNREAD, NULL)
-#define NO_EFFECT RULES(GUARDED, GUARDED, YES, "Kafka reads no node of this name, so the write would have no effect")
+#define NO_EFFECT RULES(NEVER, NEVER, YES, "Kafka reads no node of this name, so the write would have no effect")
 #define BROKERS_OWN "brokers create this node for themselves and need it"
 #define PERMANENT RULES(MKDIR, RAW, RAW, BROKERS_OWN)
 #define CONTAINER RULES(MKDIR, GUARDED, GUARDED, BROKERS_OWN)
 #define BROKER_ONLY \
     RULES(RAW, RAW, RAW, "only the broker writes its registration, which is removed when the broker stops")
 #define SETTINGS "a topic's settings are in config/topics"
-#define NO_DATA RULES(MKDIR, GUARDED, RAW, \
+#define NO_DATA RULES(MKDIR, NEVER, RAW, \
     "Kafka reads no data here, and cannot remove a partition. To move one, write admin/reassign_partitions")
 #define USER_KEYS "To remove a quota or credential, use kafka-configs.sh or: echo KEY= >> config/users/{}/.data"
-#define USER RULES(MKDIR, GUARDED, RAW, "users are not removed from the tree. " USER_KEYS)
+#define USER RULES(MKDIR, NEVER, RAW, "users are not removed from the tree. " USER_KEYS)
 #define IN_USER \
-    RULES(GUARDED, GUARDED, RAW, "a user has only .data and clients/CLIENT, which are not removed. " USER_KEYS)
+    RULES(NEVER, NEVER, RAW, "a user has only .data and clients/CLIENT, which are not removed. " USER_KEYS)
 #define TOKEN RULES(GUARDED, REPAIR, REPAIR, "brokers cache tokens: use kafka-delegation-tokens.sh")
-#define NOTIFICATION(prefix) RULES(PREFIX, GUARDED, REPAIR, \
+#define NOTIFICATION(prefix) RULES(PREFIX, NEVER, REPAIR, \
     "the controller reads a notification once, when it is created, and then removes it: write to " prefix)
 #define ACL(create) RULES(create, GUARDED, RAW, \
     "ACLs are the files kafka-acl/TYPE/NAME and kafka-acl-extended/prefixed/TYPE/NAME; see also kafka-acls.sh")
@@ -75,15 +75,15 @@ const struct path_row path_rows[] = {
     {"/", PATH_DIRECTORY, AREA_OTHER, UNREAD},
 
     {"/admin", ROOT_DIRECTORY, AREA_OTHER, PERMANENT},
-    {"/admin/delete_topics", ROOT_DIRECTORY, AREA_OTHER, PERMANENT, JSON(check_deletions),
+    {"/admin/delete_topics", ROOT_DIRECTORY | PATH_REQUEST, AREA_OTHER, PERMANENT, JSON(check_deletions),
         .operations.write = plan_marks},
-    {"/admin/delete_topics/*", PATH_MARKER | PATH_NAMED_BY_TOPIC, AREA_OTHER, RULES(YES, YES, YES, NULL),
+    {"/admin/delete_topics/*", PATH_REQUEST | PATH_MARKER | PATH_NAMED_BY_TOPIC, AREA_OTHER, RULES(YES, YES, YES, NULL),
         .name = NAME_TOPIC, .operations = {.always = plan_mark, .mkdir = plan_new_mark}},
-    {"/admin/preferred_replica_election", 0, AREA_OTHER,
+    {"/admin/preferred_replica_election", PATH_REQUEST, AREA_OTHER,
         RULES(GUARDED, GUARDED, YES, "write a complete election request to this file"),
         JSON(check_partition_list), .example = "{\"version\":1,\"partitions\":[{\"topic\":\"t\",\"partition\":0}]}",
         .operations.write = plan_election},
-    {"/admin/reassign_partitions", PATH_BLOCKS, AREA_OTHER, NO_EFFECT, JSON(check_reassignment),
+    {"/admin/reassign_partitions", PATH_REQUEST, AREA_OTHER, NO_EFFECT, JSON(check_reassignment),
         .example = "{\"version\":1,\"partitions\":[{\"topic\":\"t\",\"partition\":0,\"replicas\":[1,2]}]}",
         .operations = {.write = plan_reassignment, .remove = plan_cancellation}},
     {"/admin/**", 0, AREA_OTHER, NO_EFFECT},
@@ -96,8 +96,7 @@ const struct path_row path_rows[] = {
     {"/brokers/ids/**", 0, AREA_NONE, BROKER_ONLY},
     {"/brokers/seqid", ROOT, AREA_NONE, PERMANENT},
     {"/brokers/topics", ROOT_DIRECTORY, AREA_TOPIC, PERMANENT},
-    /* Planning a write to an existing topic can block, because a copied assignment can start moves. */
-    {"/brokers/topics/*", PATH_DIRECTORY | PATH_DATA_KEPT | PATH_BLOCKS_IF_EXISTS, AREA_TOPIC,
+    {"/brokers/topics/*", PATH_DIRECTORY | PATH_DATA_KEPT, AREA_TOPIC,
         RULES(GUARDED, GUARDED, RAW, SETTINGS ". " DELETE_TOPIC_ADVICE "{}"), .has_local_directory = true,
         JSON(check_topic), .name = NAME_TOPIC, .example = "{\"version\":1,\"partitions\":{\"0\":[1,2]}}",
         .operations = {.mkdir = plan_new_topic, .write = plan_topic_value}},
@@ -108,7 +107,7 @@ const struct path_row path_rows[] = {
     {"/brokers/topics/*/partitions/*/state", IN_TOPIC, AREA_INSIDE_TOPIC, RULES(RAW, RAW, RAW,
         "only the controller writes a partition's state: use admin/preferred_replica_election or "
         "admin/reassign_partitions"), JSON(check_partition_state), .operations.guard = refuse_partition_state},
-    {"/brokers/topics/**", 0, AREA_INSIDE_TOPIC, RULES(GUARDED, GUARDED, RAW, SETTINGS)},
+    {"/brokers/topics/**", 0, AREA_INSIDE_TOPIC, RULES(NEVER, NEVER, RAW, SETTINGS)},
 
     {"/cluster", PATH_DIRECTORY, AREA_NONE, CONTAINER},
     {"/cluster/id", PATH_PERMANENT | PATH_KEPT, AREA_NONE, PERMANENT, JSON(check_cluster_id)},
@@ -119,7 +118,7 @@ const struct path_row path_rows[] = {
         .name = NAME_BROKER_OR_DEFAULT},
     {"/config/brokers/**", PATH_SECRET, AREA_CONFIG, NO_EFFECT},
     {"/config/changes", ROOT_DIRECTORY, AREA_CONFIG, PERMANENT},
-    {"/config/changes/*", 0, AREA_NOTIFICATION, RULES(PREFIX, GUARDED, YES,
+    {"/config/changes/*", PATH_REQUEST, AREA_NOTIFICATION, RULES(PREFIX, NEVER, YES,
         "brokers skip notifications that are rewritten or out of sequence: write to config/changes/config_change_"),
         JSON_IN(check_config_change), .sequential = "config_change_",
         .example = "{\"version\":2,\"entity_path\":\"topics/t\"}", .operations.write = plan_notification},
@@ -167,13 +166,13 @@ const struct path_row path_rows[] = {
         RULES(REPAIR, REPAIR, REPAIR, "the controller maintains this node: use kafka-features.sh"),
         JSON(check_feature)},
     {"/isr_change_notification", ROOT_DIRECTORY, AREA_NONE, PERMANENT},
-    {"/isr_change_notification/*", 0, AREA_NONE, NOTIFICATION("isr_change_"), JSON(check_partition_list),
+    {"/isr_change_notification/*", PATH_REQUEST, AREA_NONE, NOTIFICATION("isr_change_"), JSON(check_partition_list),
         .sequential = "isr_change_"},
 
     /* ACL znodes have PATH_MADE_NULL, because a resource named a/b needs a parent znode a without data. */
     {"/kafka-acl", PATH_DIRECTORY, AREA_OTHER, ACL(MKDIR)},
     {"/kafka-acl/*", PATH_DIRECTORY, AREA_OTHER, ACL(MKDIR), .has_local_directory = true, .only_if = is_resource_type},
-    {"/kafka-acl/*", PATH_DIRECTORY, AREA_OTHER, ACL(GUARDED)},
+    {"/kafka-acl/*", PATH_DIRECTORY, AREA_OTHER, ACL(NEVER)},
     {"/kafka-acl/*/*", PATH_MADE_NULL | PATH_ENTITY, AREA_OTHER, ACL(GUARDED), ACL_FILE},
     {"/kafka-acl/*/*", PATH_MADE_NULL, AREA_OTHER, ACL(GUARDED), JSON_IN(check_acl)},
     {"/kafka-acl/**", 0, AREA_OTHER, ACL(GUARDED)},
@@ -182,10 +181,10 @@ const struct path_row path_rows[] = {
     {"/kafka-acl-changes/**", 0, AREA_OTHER, ACL_CHANGE(GUARDED)},
     {"/kafka-acl-extended", PATH_DIRECTORY, AREA_OTHER, ACL(MKDIR)},
     {"/kafka-acl-extended/prefixed", PATH_DIRECTORY, AREA_OTHER, ACL(MKDIR)},
-    {"/kafka-acl-extended/*", PATH_DIRECTORY, AREA_OTHER, ACL(GUARDED)},
+    {"/kafka-acl-extended/*", PATH_DIRECTORY, AREA_OTHER, ACL(NEVER)},
     {"/kafka-acl-extended/*/*", PATH_DIRECTORY, AREA_OTHER, ACL(MKDIR), .has_local_directory = true,
         .only_if = is_resource_type},
-    {"/kafka-acl-extended/*/*", PATH_DIRECTORY, AREA_OTHER, ACL(GUARDED)},
+    {"/kafka-acl-extended/*/*", PATH_DIRECTORY, AREA_OTHER, ACL(NEVER)},
     {"/kafka-acl-extended/*/*/*", PATH_MADE_NULL | PATH_ENTITY, AREA_OTHER, ACL(GUARDED), ACL_FILE},
     {"/kafka-acl-extended/*/*/*", PATH_MADE_NULL, AREA_OTHER, ACL(GUARDED), JSON_IN(check_acl)},
     {"/kafka-acl-extended/**", 0, AREA_OTHER, ACL(GUARDED)},
@@ -198,7 +197,7 @@ const struct path_row path_rows[] = {
     {"/kraft/*/*", PATH_NOT_KAFKAS, AREA_NONE, UNREAD, JSON(check_object)},
     {"/latest_producer_id_block", ROOT | PATH_KEPT, AREA_NONE, PERMANENT, JSON(check_producer_id_block)},
     {"/log_dir_event_notification", ROOT_DIRECTORY, AREA_NONE, PERMANENT},
-    {"/log_dir_event_notification/*", 0, AREA_NONE, NOTIFICATION("log_dir_event_"), JSON(check_log_dir_event),
+    {"/log_dir_event_notification/*", PATH_REQUEST, AREA_NONE, NOTIFICATION("log_dir_event_"), JSON(check_log_dir_event),
         .sequential = "log_dir_event_"},
     {"/migration", 0, AREA_NONE, RULES(RAW, RAW, YES, "only KRaft controllers write the state of their migration"),
         JSON(check_migration)},
@@ -207,7 +206,8 @@ const struct path_row path_rows[] = {
     {"/zookeeper/**", PATH_PERMANENT, AREA_NONE, PERMANENT},
 
     /* These are not znodes. state/table.c says how they are read, and admin/confirm/confirm.c plans the held writes. */
-    {"/.state/admin/create_topics", PLANNED_LINES, AREA_NONE, UNREAD, .state.lines = plan_create_topics},
+    {"/.state/admin/create_topics", PLANNED_LINES, AREA_NONE, UNREAD,
+        .state = {.lines = plan_create_topics, .why_malformed = topics_why_malformed}},
     {"/.state/admin/delete_records", PLANNED_LINES, AREA_NONE, UNREAD, .state.lines = admin_delete_records},
     {"/.state/admin/max_moves", PLANNED_LINES | PATH_TAKES_NUMBER, AREA_NONE, UNREAD,
         .state.lines = admin_set_max_moves},

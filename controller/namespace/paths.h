@@ -17,8 +17,9 @@ enum {
 
 enum name_rule { NAME_ANY, NAME_TOPIC, NAME_PARTITION, NAME_BROKER, NAME_BROKER_OR_DEFAULT };
 
-/* When a plain edit, meaning one that no admin operation has made, may change a znode. This applies to zk://, and to a
- * hosted cluster with -o guard (live_rules.c). This enum and the next begin at 1, so that a test finds unset fields. */
+/* When a plain edit, meaning one that no admin operation has made, may change a znode (live_rules.c). ZNODE_NEVER
+ * applies to every source, and the others to zk:// and to a hosted cluster with -o guard. This enum and the next begin
+ * at 1, so that a test finds unset fields. */
 enum znode_rule {
     ZNODE_UNREAD = 1, /* always, because neither the brokers nor the controller read the node */
     ZNODE_YES,
@@ -27,6 +28,7 @@ enum znode_rule {
     ZNODE_REPAIR,  /* if the node is missing, or its name or value is invalid; otherwise as ZNODE_GUARDED */
     ZNODE_GUARDED, /* with -o noguard */
     ZNODE_RAW,     /* with -o raw */
+    ZNODE_NEVER,   /* never, because it has no effect; a temporary file of a known znode, as ZNODE_GUARDED */
 };
 
 struct znode_rules {

@@ -194,6 +194,8 @@ void plain_edit_review(const struct admin *a, bool raw, struct plan *plan)
             .znodes = {.validate = check_for_znodes, .execute = forget_old_values},
             .requests = {.validate = check_for_requests, .execute = drop_undo_record},
             .undo = undo};
-    if (a->checks_writes && plan->type == PLAN_TXN && !plan->reviewed)
+    if (!raw && !plan->reviewed && !admin_kind(a).polled) /* kafka:// refuses nearly all plain edits. */
+        live_rules_refuse_no_effect(a, plan);
+    if (a->as_live && plan->type == PLAN_TXN && !plan->reviewed)
         admin_run(a, &type, &raw, plan);
 }

@@ -61,16 +61,14 @@ static struct path_traits describe(void *ctx, const char *path)
         flags |= PATH_MANAGED;
     if (flags & PATH_ENTITY)
         flags |= PATH_RESTORED;
-    if (!a->checks_writes)
+    if (!a->as_live)
         flags &= ~PATH_ENTITY;
-    else if (row->area != AREA_NONE)
-        flags |= PATH_BLOCKS;
-    if (a->strict && path_is_under(path, "/admin/delete_topics")) /* The check can ask the brokers' thread. */
+    if (row->area != AREA_NONE) /* Even on a hosted cluster, a check can ask the brokers' thread. */
         flags |= PATH_BLOCKS;
     if (!admin_kind(a).polled)
         flags &= ~PATH_NEEDS_NAME_IN_USE;
     if (!admin_kind(a).writable || (row->is_offered && !row->is_offered(a)))
-        flags &= ~(PATH_BLOCKS | PATH_BLOCKS_IF_EXISTS | PATH_PLANNED | PATH_TAKES_LINES);
+        flags &= ~(PATH_BLOCKS | PATH_PLANNED | PATH_TAKES_LINES);
     return (struct path_traits){flags, row->format, row->finished_batch, row->state.why_malformed};
 }
 
@@ -151,6 +149,12 @@ static void ask(void *ctx, struct state_question *q)
     state_ask(p->state, q);
 }
 
+static void write_was_lost(void *ctx, const char *path, const char *why)
+{
+    struct kafka_policy *p = ctx;
+    state_note_lost_write(p->state, path, why);
+}
+
 static void was_read(void *ctx, const char *path)
 {
     struct kafka_policy *p = ctx;
@@ -200,13 +204,14 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
     p->table = (struct policy){
             .ctx = p,
             .guard = config->guard,
-            .asks_recursion = config->checks_writes,
+            .asks_recursion = config->as_live,
             .sentinels = sentinels,
             .describe = describe,
             .name_in_use = names_topic,
             .topic_of = restored_topic_of,
             .without_secrets = without_secrets,
             .may_write = actions_may_write,
+            .why_needed = schema_why_needed,
             .check_lines = check_lines,
             .needs_batches = password_is_in,
             .unsupported_advice = unsupported_advice,
@@ -217,6 +222,7 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
             .settled = settled,
             .why_fixed = state_why_fixed,
             .ask = ask,
+            .write_was_lost = write_was_lost,
             .was_read = was_read,
     };
     p->actions = (struct actions){
@@ -230,9 +236,9 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
                     .random_ctx = p,
                     .events = config->events,
                     .errors = config->errors,
-                    .undo = config->checks_writes ? undo_script_new(UNDO_BYTES) : NULL,
-                    .checks_writes = config->checks_writes,
-                    .strict = config->strict,
+                    .undo = config->as_live ? undo_script_new(UNDO_BYTES) : NULL,
+                    .as_live = config->as_live,
+                    .strict = true,
                     .guard = config->guard},
             .notify = config->notify,
             .norepair = config->norepair,
@@ -245,7 +251,7 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
         p->table.backed_dirs.tree = "/brokers/topics";
         p->table.backed_dirs.state = "/.state/topics";
     }
-    if (config->checks_writes && kind.writable) {
+    if (config->as_live && kind.writable) {
         p->actions.admin.last_reads = last_reads_new(config->mirror, boot_time_ms);
         if (kind.polled)
             p->table.data_was_read = data_was_read;
@@ -287,6 +293,11 @@ const struct admin *kafka_policy_admin(const struct policy *table)
     return &((const struct kafka_policy *)table)->actions.admin;
 }
 
+void kafka_policy_list_lost_writes(const struct policy *table, GString *out)
+{
+    state_list_lost_writes(((const struct kafka_policy *)table)->state, out);
+}
+
 /* What the mount remembers about a topic's config would otherwise pile up, and apply to a new topic of that name. */
 static void forget_deleted_topics(const struct admin *a, const struct commit *commit)
 {
@@ -296,8 +307,10 @@ static void forget_deleted_topics(const struct admin *a, const struct commit *co
         g_autofree char *config = topic ? path_join("/config/topics", topic) : NULL;
         if (config && a->undo)
             undo_script_forget_config(a->undo, config);
-        if (config)
+        if (config) {
             last_reads_forget(a->last_reads, config);
+            bare_topics_unlist(a->bare_topics, topic);
+        }
     }
 }
 

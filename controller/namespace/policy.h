@@ -8,7 +8,7 @@
  *   config_text.c  `key=value` lines and JSON under /config
  *   actions.c      requests -> transactions or commands, by the rules for all paths and the row's operations
  *   *_actions.c, deletion_marks.c  those operations
- *   live_rules.c   which other writes a live cluster accepts
+ *   live_rules.c   which other writes have no effect, and which a live cluster accepts
  *   plain_edit.c   those writes as an operation, with their undo
  *   copied.c       what a copy of a tree means for nodes that the cluster keeps by itself
  */
@@ -28,12 +28,11 @@ struct kafka_policy_config {
     struct settle *settle;
     void (*covered)(void *ctx, const struct commit *commit);
     void *ctx;
-    bool checks_writes;        /* as in struct admin */
-    bool guard;                /* accidents are refused; only with `checks_writes` */
-    enum confirm_mode confirm; /* only with `checks_writes` */
+    bool as_live;              /* as in struct admin */
+    bool guard;                /* accidents are refused; only with `as_live` */
+    enum confirm_mode confirm; /* only with `as_live` */
     struct health_options health;
-    bool waits;    /* --wait */
-    bool strict;   /* --wait=strict */
+    bool waits;    /* false with --wait=none */
     bool notify;   /* -o notify: notifications.h */
     bool norepair; /* -o norepair: controller/kafka/repairs.h */
 };
@@ -41,6 +40,8 @@ struct kafka_policy_config {
 struct policy *kafka_policy_new(const struct kafka_policy_config *config);
 void kafka_policy_free(struct policy *p);
 const struct admin *kafka_policy_admin(const struct policy *p);
+/* Appends the content of `.state/lost_writes`. */
+void kafka_policy_list_lost_writes(const struct policy *p, GString *out);
 /* Store thread, for each commit, after mirror_apply(). */
 void kafka_policy_feed(struct policy *p, const struct commit *commit);
 /* The start is done: `.state/controller/epoch` may appear. */

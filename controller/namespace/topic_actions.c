@@ -82,7 +82,7 @@ static void plan_first_value(
 static void plan_moves(const struct actions *a, const GArray *moves, struct plan *ret)
 {
     struct plan more = {0};
-    if (a->admin.checks_writes && mirror_exists(a->admin.mirror, REASSIGN_PARTITIONS))
+    if (a->admin.as_live && mirror_exists(a->admin.mirror, REASSIGN_PARTITIONS))
         plan_refuse(&more, EBUSY,
                 "the copy would change replicas while a reassignment is in progress: use admin/reassign_partitions");
     else
@@ -141,13 +141,11 @@ bool plan_topic_value(
 {
     bool ignored = !topic_has_counts(doc) && (cJSON_GetObjectItemCaseSensitive(doc, "config") ||
                                                      cJSON_GetObjectItemCaseSensitive(doc, "replication_factor"));
-    if (ignored)
-        plan_warn(ret,
+    if (ignored && a->admin.strict)
+        plan_refuse(ret, EINVAL,
                 "config and replication_factor are ignored with an explicit assignment: give a partition count, or "
                 "write to config/topics/%s",
                 path_name(r->path));
-    if (ignored && a->admin.checks_writes)
-        plan_refuse_with(ret, EINVAL, g_steal_pointer(&ret->reason));
     else if (topic_has_counts(doc))
         plan_counts(a, r, doc, ret);
     else
@@ -255,7 +253,8 @@ static bool plan_copied_directory(const struct actions *a, const struct request 
     /* A polled cluster cannot move a placed partition together with the assignment, so a copy places none. */
     if (admin_kind(&a->admin).polled ? r->mode == 0777 : next && !waiting && !owners && !cannot_be_placed)
         return false;
-    if (a->admin.guard && r->mode == 0777 && !topic_assignment_find(old, number)) /* more likely mkdir than a copy */
+    /* Python's copytree asks for the same mode as mkdir(1), but does not name the partition on its command line. */
+    if ((a->admin.guard || r->is_named) && r->mode == 0777 && !topic_assignment_find(old, number))
         return false;
     plan_clear(ret);
     plan_default(a->admin.mirror, r, ret);

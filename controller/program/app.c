@@ -134,23 +134,19 @@ static void open_notices(struct app *a)
     journal_echo_to(a->errors, show_error, a);
 }
 
-/* Reads the file of --ignore or -o ignore. A bad file is an error for --status and for -o ignore. Otherwise it only
- * gets a warning, because released versions accepted --ignore with any command, and never read the file. */
+/* Checks the file of --ignore or -o ignore. A regular file is read again for each verdict, and a pipe only here. */
 static int open_ignore_file(struct app *a, char **ret_why)
 {
-    const struct options *o = a->options;
-    g_autofree char *text = NULL, *why = NULL, *of_line = NULL;
-    int rc = input_read_text(o->ignore, MAX_IGNORE_FILE, &text, &why);
-    g_autoptr(IgnoreList) patterns = rc == 0 ? ignore_parse(text, &of_line) : NULL;
-    if (of_line)
-        why = g_strdup_printf("%s: %s", o->ignore, of_line);
-    if (!patterns && (o->command == COMMAND_STATUS || o->ignore_option))
-        return explain(-EINVAL, ret_why, "%s", why);
-    if (why)
-        daemon_warn(why);
-    bool is_descriptor = g_str_has_prefix(o->ignore, "/dev/fd/") || strcmp(o->ignore, "/dev/stdin") == 0;
-    if (rc < 0 || (!is_descriptor && g_file_test(o->ignore, G_FILE_TEST_IS_REGULAR)))
-        a->health.ignore_file = a->ignored = g_canonicalize_filename(o->ignore, NULL);
+    const char *file = a->options->ignore;
+    g_autofree char *text = NULL, *why = NULL;
+    if (input_read_text(file, MAX_IGNORE_FILE, &text, ret_why) < 0)
+        return -EINVAL;
+    g_autoptr(IgnoreList) patterns = ignore_parse(text, &why);
+    if (!patterns)
+        return explain(-EINVAL, ret_why, "%s: %s", file, why);
+    bool is_descriptor = g_str_has_prefix(file, "/dev/fd/") || strcmp(file, "/dev/stdin") == 0;
+    if (!is_descriptor && g_file_test(file, G_FILE_TEST_IS_REGULAR))
+        a->health.ignore_file = a->ignored = g_canonicalize_filename(file, NULL);
     else
         a->health.ignore_text = a->ignored = g_steal_pointer(&text);
     return 0;
@@ -176,7 +172,7 @@ static int open_cluster(struct app *a, char **why)
             .source = source_port(&a->source, a->label),
             .executor = a->source.executor,
             .poller = a->source.poller,
-            .checks_writes = guards_by_default || o->guard == GUARD_ON,
+            .as_live = guards_by_default || o->guard == GUARD_ON,
             .guard = !o->raw && (o->guard == GUARD_ON || (guards_by_default && o->guard == GUARD_DEFAULT)),
             .confirm = o->confirm,
             .adopt = o->adopt,
@@ -185,7 +181,6 @@ static int open_cluster(struct app *a, char **why)
             .client = a->client,
             .notify = o->notify,
             .waits = o->wait,
-            .strict = o->strict,
             .health = a->health,
             .covered = invalidate_kernel_caches,
             .ctx = a,
@@ -211,7 +206,6 @@ static int open_mount(struct app *a, char **why)
             .read_only = !a->source.kind.writable,
             .raw = o->raw,
             .waits = o->wait,
-            .strict = o->strict,
             .is_live = a->source.kind.live,
             .uid = o->uid,
             .gid = o->gid,

@@ -115,13 +115,12 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
             .settle = config->settle,
             .covered = config->covered,
             .ctx = config->ctx,
-            .checks_writes = config->checks_writes,
+            .as_live = config->as_live,
             .guard = config->guard,
             .confirm = config->confirm,
             .notify = config->notify,
             .norepair = config->norepair,
             .waits = config->waits,
-            .strict = config->strict,
             .health = config->health,
     });
     return c;

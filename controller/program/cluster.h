@@ -27,7 +27,7 @@ struct cluster_config {
     struct source_port source;
     const struct executor *executor; /* these two as in struct source */
     struct poller *poller;
-    bool checks_writes, guard; /* controller/namespace/policy.h */
+    bool as_live, guard; /* controller/namespace/policy.h */
     enum confirm_mode confirm;
     bool adopt;      /* host log dirs that hold messages */
     bool norepair;   /* controller/kafka/repairs.h */
@@ -36,8 +36,7 @@ struct cluster_config {
      * those that there are run here. */
     struct client *client;
     struct health_options health;
-    bool waits;  /* --wait */
-    bool strict; /* --wait=strict */
+    bool waits;  /* false with --wait=none */
     bool notify; /* a changed configuration is in force at once */
     /* Gets the result of each mirror_cover(), on any thread. */
     void (*covered)(void *ctx, const struct commit *commit);

@@ -189,8 +189,8 @@ static bool set_confirm(struct options *o, const char *value)
 
 static bool set_wait(struct options *o, const char *value)
 {
-    o->wait = o->strict = true;
-    return strcmp(value, "strict") == 0;
+    o->wait = strcmp(value, "none") != 0;
+    return !o->wait || strcmp(value, "strict") == 0;
 }
 
 /* The next three tables list the options of kafkafs itself. Only those in `values` take a value. */
@@ -221,7 +221,7 @@ static const struct {
 } values[] = {
         {"config_change_expiry=", set_expiry, "a number of seconds"},
         {"confirm=", set_confirm, "confirm or confirm=all"},
-        {"wait=", set_wait, "wait or wait=strict"},
+        {"wait=", set_wait, "strict or none"},
         {"ignore=", set_ignore, "a file"},
         {"max_lag=", set_max_lag, "a number of seconds"},
         {"listen=", set_listen, "an IP address, or none"},
@@ -260,7 +260,7 @@ int parse_mount_option(struct options *o, const char *option, char **ret_why)
     }
     if (g_str_has_prefix(option, "proxy="))
         return set_proxy(o, strchr(option, '=') + 1, ret_why);
-    if (g_str_has_prefix(option, "connect_to=") || g_str_has_prefix(option, "connect-to="))
+    if (g_str_has_prefix(option, "connect_to="))
         return add_connect_to(o, strchr(option, '=') + 1, ret_why);
     for (size_t i = 0; i < G_N_ELEMENTS(values); i++)
         if (g_str_has_prefix(option, values[i].name)) {

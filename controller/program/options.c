@@ -44,9 +44,7 @@ static const struct option long_options[] = {
         {"broker", required_argument, NULL, 'b'},
         {"brokers", required_argument, NULL, OPT_BROKERS},
         {"chroot", required_argument, NULL, OPT_CHROOT},
-        {.name = "ch", .val = OPT_CHECK}, /* the released abbreviation, which --chroot would make ambiguous */
         {"command-config", required_argument, NULL, OPT_COMMAND_CONFIG},
-        {.name = "co", .has_arg = required_argument, .val = OPT_COMMAND_CONFIG}, /* likewise, for --connect-to */
         {"connect-to", required_argument, NULL, OPT_CONNECT_TO},
         {"name", required_argument, NULL, OPT_NAME},
         {"proxy", required_argument, NULL, OPT_PROXY},
@@ -63,19 +61,15 @@ static const struct option long_options[] = {
         {"status", no_argument, NULL, OPT_STATUS},
         {"run", no_argument, NULL, OPT_RUN},
         {"save", no_argument, NULL, OPT_SAVE},
-        {.name = "s", .val = OPT_STATUS}, /* the released abbreviation */
         {"diff", no_argument, NULL, OPT_DIFF},
-        {.name = "d", .val = OPT_DUMP}, /* the released abbreviation */
         {"apply", no_argument, NULL, OPT_APPLY},
         {"expect", required_argument, NULL, OPT_EXPECT},
         {"base", required_argument, NULL, OPT_BASE},
         {"fail-on", required_argument, NULL, OPT_FAIL_ON},
         {"interactive", no_argument, NULL, 'i'},
-        {.name = "i", .has_arg = required_argument, .val = OPT_IGNORE}, /* the released abbreviation */
         {"ignore", required_argument, NULL, OPT_IGNORE},
         {"json", no_argument, NULL, OPT_JSON},
         {"wait", optional_argument, NULL, OPT_WAIT},
-        {.name = "w", .val = OPT_WITH_OFFSETS}, /* the released abbreviation */
         {"with-offsets", no_argument, NULL, OPT_WITH_OFFSETS},
         {0},
 };
@@ -192,7 +186,7 @@ static int parse_option(struct options *o, int c, const char *argument, const ch
     case OPT_WAIT:
         if (pass_on(o, "wait", argument, NULL) == 0)
             return 0;
-        return explain(-EINVAL, ret_why, "--wait=%s: expected --wait or --wait=strict", argument);
+        return explain(-EINVAL, ret_why, "--wait=%s: expected strict or none", argument);
     case OPT_WITH_OFFSETS:
         o->with_offsets = true;
         return 0;
@@ -319,6 +313,7 @@ int options_parse(int argc, char **argv, struct options *ret, char **ret_why)
             .uid = geteuid(),
             .gid = getegid(),
             .umask = 022,
+            .wait = true,
             .log = LOG_ALL,
             .fail_on = 1U << CHECK_ERROR | 1U << CHECK_KRAFT};
     ret->broker_files = g_ptr_array_new_with_free_func(g_free);
@@ -349,8 +344,6 @@ int options_parse(int argc, char **argv, struct options *ret, char **ret_why)
         rc = complete_interactive(ret, ret_why);
     if (rc == 0 && ret->confirm != CONFIRM_NONE && ret->raw)
         return explain(-EINVAL, ret_why, "-o confirm cannot judge the writes of -o raw: choose one of them");
-    if (rc == 0 && ret->strict && ret->raw)
-        return explain(-EINVAL, ret_why, "--wait=strict cannot judge the writes of -o raw: use --wait");
     if (rc == 0 && ret->norepair && ret->adopt)
         return explain(-EINVAL, ret_why, "-o norepair could lose the messages of -o adopt: choose one of them");
     bool only_prints = ret->command == COMMAND_HELP || ret->command == COMMAND_VERSION;

@@ -106,12 +106,8 @@ static void on_unmounted(struct app *a)
     g_autofree char *saved_plan = NULL;
     bool has_lost_moves = run_moves_report(a, s->undo_command, &saved_plan);
     run_undo_save(a, s->undo_command, saved_plan);
-    if (mount_has_failed_at_close(a->mount)) {
-        bool hides_reason = a->stderr_is_terminal && a->options->quiet;
-        run_say("a write was refused or held when its file was closed; %s",
-                hides_reason ? "-o quiet has hidden the reason" : "the reason is above");
+    if (run_report_lost_writes(a))
         s->status = DAEMON_FAILED_UNSEEN;
-    }
     if (mount_has_kept_removed_file(a->mount)) {
         run_say("a program removed a file that it had failed to replace; the file was kept with its old value");
         s->status = DAEMON_FAILED_UNSEEN;

@@ -10,7 +10,7 @@
 #include "fs/base/text.h"
 #include "fs/fuse/terminal/notices.h"
 
-/* The report after the unmount lists at most this many held writes, which are writes that await confirmation. */
+/* The report after the unmount lists at most this many held writes, and as many lost ones. */
 enum { MAX_LINES = 20 };
 
 /* Once this is set, run_say() prints through it, which delays a line while a full-screen program has the terminal. */
@@ -95,4 +95,17 @@ void run_report_held_writes(const struct app *a)
     }
     if (writes->len > MAX_LINES)
         run_say("%u more writes were held and not applied", writes->len - MAX_LINES);
+}
+
+bool run_report_lost_writes(const struct app *a)
+{
+    g_autoptr(GString) text = g_string_new(NULL);
+    kafka_policy_list_lost_writes(cluster_policy(a->cluster), text);
+    g_auto(GStrv) lines = g_strsplit(g_strchomp(text->str), "\n", -1);
+    guint n = g_strv_length(lines);
+    for (guint i = 0; i < MIN(n, MAX_LINES); i++)
+        run_say("lost write: %s", lines[i]);
+    if (n > MAX_LINES)
+        run_say("%u more writes were lost", n - MAX_LINES);
+    return n > 0;
 }

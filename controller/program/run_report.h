@@ -12,3 +12,5 @@ void run_expire_held_writes(const struct app *a);
 void run_greet(const struct app *a);
 /* After the unmount: names the writes that are still held. */
 void run_report_held_writes(const struct app *a);
+/* Prints the lines of `.state/lost_writes`, and returns whether there are any. */
+bool run_report_lost_writes(const struct app *a);

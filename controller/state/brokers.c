@@ -3,6 +3,7 @@
 #include "controller/client/address.h"
 #include "controller/state/files.h"
 #include "controller/state/hosted_broker.h"
+#include "fs/tree/work_report.h"
 
 /* ---- `brokers` ---- */
 
@@ -96,6 +97,8 @@ static void write_command(struct state_file *f, enum broker_command run, const c
 
 void write_broker_state(struct state_file *f)
 {
+    g_autofree char *id = g_strdup_printf("%d", f->broker);
+    work_report_await(f->question->report, "/brokers/ids", id);
     write_command(f, BROKER_RUN, "stopped", BROKER_STOP);
 }
 

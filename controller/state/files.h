@@ -2,6 +2,7 @@
 /* The functions that table.c names. */
 #include "controller/state/file.h"
 
+file_function read_lost_writes, write_lost_writes;                /* lost_writes.c */
 file_function read_source, read_undo, read_check, read_metrics;   /* mount_files.c */
 file_function read_own_directory, read_store_copy, read_findings; /* for_commands.c */
 file_function read_held, read_confirm;                            /* held.c */

@@ -10,6 +10,8 @@
 #include "controller/state/table.h"
 #include "fs/tree/path.h"
 
+#define LOST_WRITES_BYTES (256u << 10)
+
 /* ---- from a path to its row ---- */
 
 struct place {
@@ -352,6 +354,7 @@ struct state *state_new(const struct state_config *config)
     s->config = *config;
     s->faults = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     s->listed = listed_new();
+    s->lost_writes = journal_new(LOST_WRITES_BYTES);
     pthread_mutex_init(&s->lock, NULL);
     pthread_mutex_init(&s->checking, NULL);
     for (struct state_thread *t = s->threads; t < s->threads + STATE_THREADS; t++) {
@@ -367,6 +370,7 @@ void state_free(struct state *s)
         worker_free(t->worker);
     g_hash_table_unref(s->faults);
     listed_free(s->listed);
+    journal_free(s->lost_writes);
     disk_scan_abandon(s->stuck_scan);
     g_free(s->report);
     g_free(s->counted.holdings);

@@ -30,6 +30,11 @@ void state_note_read(struct state *s, const char *path);
 /* As state_ask(), on the caller's thread, which may have to wait for brokers. */
 void state_answer_now(struct state *s, struct state_question *question);
 
+/* As `write_was_lost` of struct policy. */
+void state_note_lost_write(struct state *s, const char *path, const char *why);
+/* Appends the content of `.state/lost_writes`. */
+void state_list_lost_writes(struct state *s, GString *out);
+
 struct scope;
 /* Adds the parts of a kafka:// tree that it takes to look up `path`, which is in `.state`, and to read it. Pure. */
 void state_add_tree_needs(struct scope *scope, const char *path);

@@ -27,6 +27,8 @@ struct state {
     atomic_bool ready;
     struct state_thread threads[STATE_THREADS];
     struct listed *listed;
+    struct journal *lost_writes;
+    _Atomic uint64_t cleared; /* the end of `lost_writes` when the file was last cleared */
 
     pthread_mutex_t lock; /* protects `faults` */
     GHashTable *faults;   /* "BROKER/FILE" -> why the broker could not be queried when it was last tried */

@@ -72,6 +72,8 @@ static const struct state_row declared_rows[] = {
     {"settled", "a read waits until earlier changes have taken effect", .read = read_awaited_work,
         .is_served_by_fs = true, .scope = SCOPE_TOPICS},
     {"errors", "why operations failed, and warnings; newest last", .read = NULL},
+    {"lost_writes", "writes that failed unseen, at their close; write none to clear it", .read = read_lost_writes,
+        .write = write_lost_writes, .scope = SCOPE_LEAST},
     {"events", "state changes, one on each line; works with tail -f", .read = NULL},
     {"last", "live cluster: the last known tree, as a dump", .read = NULL},
     {"source", "what is mounted, and whether it is reachable", .read = read_source, .scope = SCOPE_TOPICS},

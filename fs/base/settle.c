@@ -9,6 +9,7 @@
 struct count {
     uint32_t all;
     uint32_t foreground; /* those that are not background work */
+    uint64_t progress;   /* `steps` of the barrier when one of them last got further */
     bool is_overdue;
 };
 
@@ -27,6 +28,7 @@ struct settle {
     GPtrArray *waiters;      /* not yet called */
     pthread_cond_t released; /* a generation has lost its last foreground work */
     sem_t *progress;         /* may be NULL */
+    uint64_t steps;          /* how often any foreground work has got further */
 };
 
 static struct count *count_of(struct settle *s, gen_t gen)
@@ -122,6 +124,7 @@ static void release_foreground(struct settle *s, gen_t gen)
 {
     struct count *count = count_of(s, gen);
     g_assert(count->foreground > 0);
+    count->progress = ++s->steps;
     if (--count->foreground > 0)
         return;
     count->is_overdue = false;
@@ -266,6 +269,24 @@ void settle_post_progress_to(struct settle *s, sem_t *progress)
     pthread_mutex_lock(&s->mutex);
     s->progress = progress;
     pthread_mutex_unlock(&s->mutex);
+}
+
+void settle_note_progress(struct settle *s, gen_t gen)
+{
+    pthread_mutex_lock(&s->mutex);
+    if (gen >= s->oldest)
+        count_of(s, gen)->progress = ++s->steps;
+    pthread_mutex_unlock(&s->mutex);
+}
+
+uint64_t settle_progress(struct settle *s, gen_t bound)
+{
+    uint64_t latest = 0;
+    pthread_mutex_lock(&s->mutex);
+    for (gen_t gen = s->oldest; gen < bound; gen++)
+        latest = MAX(latest, count_of(s, gen)->progress);
+    pthread_mutex_unlock(&s->mutex);
+    return latest;
 }
 
 void settle_mark_overdue(struct settle *s)

@@ -38,7 +38,7 @@ struct settle_waiter *settle_wait(struct settle *s, gen_t bound, void (*settled)
 int settle_cancel(struct settle *s, struct settle_waiter *w);
 
 /*
- * With --wait, a change waits behind the same barrier. Only `settled` waits for these two kinds of work:
+ * A change waits behind the same barrier. Only `settled` waits for these two kinds of work:
  *
  *   - Background work, which can take any time or may need the change's reply, such as a move on a live cluster.
  *   - Overdue work, for which an earlier change has already waited too long.
@@ -53,6 +53,10 @@ gen_t settle_hold_background_now(struct settle *s);
 bool settle_change_is_done(struct settle *s, gen_t own, gen_t bound);
 /* Posts the semaphore whenever a release may have made that true. NULL stops it. */
 void settle_post_progress_to(struct settle *s, sem_t *progress);
+/* Returns a number that grows whenever work older than `bound` gets further. Each release counts as progress. */
+uint64_t settle_progress(struct settle *s, gen_t bound);
+/* Reports progress within one long piece of work. `gen` need not be held. */
+void settle_note_progress(struct settle *s, gen_t gen);
 /* Makes each generation that has work now overdue, until that work is done. */
 void settle_mark_overdue(struct settle *s);
 /* `gen` need not be held. */

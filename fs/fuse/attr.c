@@ -174,7 +174,7 @@ int attr_get(struct mount *m, struct inode *i, struct stat *ret, double *ret_tim
         mirror_rdlock(m->mirror);
         if (inode_alive(i))
             *ret_timeout = timeout_of_node(m, i);
-        else if (i->opens == 0 && !was_directory(i))
+        else if (i->opens == 0 && !was_directory(i) && !i->is_request) /* See op_open(). */
             err = ESTALE;
         if (err == 0)
             attr_of_node(m, i, i->node, ret);

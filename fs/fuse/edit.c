@@ -10,7 +10,6 @@
 #include "fs/fuse/snapshot.h"
 #include "fs/fuse/terminal/notices.h"
 #include "fs/fuse/terminal/prompts.h"
-#include "fs/fuse/waits.h"
 #include "fs/tree/work_report.h"
 
 /* Far beyond what can happen: a plan that can never succeed must not spin for ever. */
@@ -18,7 +17,7 @@
 
 static void committed(struct txn *txn, void *arg);
 static void command_answered(void *arg, int err);
-static void work_ended(void *edit);
+static void work_ended(void *edit, int err, const char *why);
 static void restored(struct edit *done, int err);
 
 static struct edit *edit_alloc(
@@ -32,7 +31,6 @@ static struct edit *edit_alloc(
     e->requester = notices_requester(m->config.notices);
     e->change = notices_begin_change(m->config.notices);
     e->gen = settle_hold_background_now(m->settle);
-    e->request.report = m->config.strict ? work_report_new() : NULL;
     return e;
 }
 
@@ -69,7 +67,7 @@ void edit_free(struct edit *e)
     inode_unref(e->inode);
     handle_unref(e->handle);
     znode_unref(e->node);
-    work_report_unref(e->request.report);
+    work_report_unref(e->watch.report);
     notices_end_change(e->mount->config.notices, e->change);
     settle_release(e->mount->settle, settle_background(e->gen));
     g_free(e);
@@ -87,8 +85,11 @@ static void begin_step(struct edit *e, unsigned step)
 {
     g_clear_pointer(&e->result_path, g_free);
     if (!e->has_changed) {
-        e->store_failures = e->mount->config.store->failures;
-        e->store_shortages = e->mount->config.store->shortages;
+        work_report_unref(e->watch.report);
+        e->watch = waits_watch(e->mount);
+        /* A saved tree can have requests that are out of date, which must not stop its copy. */
+        bool is_optional = e->request.in_saved_tree && policy_path_is(e->mount->policy, edit_target(e), PATH_REQUEST);
+        e->request.report = is_optional ? NULL : e->watch.report;
     }
     e->rounds = 0;
     e->request.step = step;
@@ -102,7 +103,7 @@ static void send_to_store(struct edit *e)
     txn->gen = e->gen;
     txn->done = committed;
     txn->arg = e;
-    e->makes_room = txn->makes_room;
+    e->watch.makes_room = txn->makes_room;
     txn->report = e->request.report;
     settle_hold(e->mount->settle, txn->gen); /* The commit is visible before its consequences are held. */
     store_submit(e->mount->config.store, txn);
@@ -231,8 +232,8 @@ static void advance(struct edit *e, enum edit_state from, enum edit_state state)
                 state = EDIT_DONE;
             break;
         case EDIT_AWAITS_WORK:
-            waits_add(
-                    m->waits, &(struct waiting_change){e->req, edit_subject(e), &e->gen, e->requester, work_ended, e});
+            waits_add(m->waits,
+                    &(struct waiting_change){e->req, edit_subject(e), &e->gen, e->requester, &e->watch, work_ended, e});
             return;
         case EDIT_DONE:
             callers_end_edit(e);
@@ -371,38 +372,19 @@ static void restored(struct edit *done, int err)
     advance(failed, EDIT_AWAITS_RESTORATION, EDIT_FAILED);
 }
 
-/* With --wait=strict, an edit fails if its work was dropped. Its change is stored, so nothing is restored. */
-static void judge_work(struct edit *e)
-{
-    g_autofree char *refusal = work_report_refusal(e->request.report);
-    const struct store *store = e->mount->config.store;
-    /* A deletion has space reserved for it, although other work that the controller retries meanwhile may not fit. */
-    bool lacked_space = store->shortages != e->store_shortages && !e->makes_room;
-    if (store->failures != e->store_failures || lacked_space) {
-        e->err = EIO;
-        journal_error(e->mount->errors, e->err, edit_subject(e),
-                "the change stays stored, but the store has failed or is full, so its work may not be done; see "
-                ".state/status");
-    } else if (refusal) {
-        e->err = EINVAL;
-        journal_error(e->mount->errors, e->err, edit_subject(e), "the change stays stored, but %s", refusal);
-    } else {
-        return;
-    }
-    e->was_dropped = true;
-    if (e->handle) /* Some programs repeat a failed write. */
-        e->handle->failed = e->err;
-    if (e->call == CALL_NAME_CHANGE)
-        notify_failed_edit(e->mount->notifier, e);
-}
-
-static void work_ended(void *edit)
+/* If the work was dropped, the edit fails. Its change is stored, so nothing is restored. */
+static void work_ended(void *edit, int err, const char *why)
 {
     struct edit *e = edit;
-    callers_note_work(e);
-    if (e->request.report && e->err == 0)
-        judge_work(e);
-    advance(edit, EDIT_AWAITS_WORK, EDIT_DONE);
+    if (err != 0 && e->err == 0) {
+        edit_decide(e, err, why);
+        e->was_dropped = true;
+        if (e->handle) /* Some programs repeat a failed write. */
+            e->handle->failed = err;
+        if (e->call == CALL_NAME_CHANGE)
+            notify_failed_edit(e->mount->notifier, e);
+    }
+    advance(e, EDIT_AWAITS_WORK, EDIT_DONE);
 }
 
 void edit_go_on(struct edit *e)

@@ -8,7 +8,7 @@
  */
 #include <string.h>
 #include "fs/fuse/callers/rules.h"
-#include "fs/fuse/fusefs.h"
+#include "fs/fuse/waits.h"
 
 /*
  * NEW -> READY -> [AWAITS_PLANNER] -> PLANNING -> [AWAITS_STORE or AWAITS_COMMAND] -> DECIDED -> [AWAITS_WORK] -> DONE
@@ -37,7 +37,7 @@ enum edit_state {
     EDIT_FAILED,             /* Its reason has not been logged yet. */
     EDIT_AWAITS_RESTORATION, /* A file that its process has removed gets its old value back (restoration.h). */
     EDIT_DECIDED,            /* It has its outcome, or becomes READY for its next step or request. */
-    EDIT_AWAITS_WORK,        /* With --wait, the cluster acts on the change (waits.h). */
+    EDIT_AWAITS_WORK,        /* The cluster acts on the change (waits.h). */
     EDIT_DONE,
 };
 
@@ -120,13 +120,12 @@ struct edit {
     struct requester requester;
     uint64_t change; /* from notices_begin_change() */
     gen_t gen;
-    struct bytes *patched;                    /* the new value, unless the extent is EXTENT_WHOLE */
-    struct bytes *shown;                      /* the value in the tree before the latest plan; may be NULL */
-    struct zstat seen;                        /* of the node that the latest plan was made from */
-    unsigned store_failures, store_shortages; /* the store's counts before the edit's first change */
-    bool makes_room;                          /* as its transaction does */
-    bool was_dropped;                         /* It has failed although its change is stored. */
-    uint64_t errors_end;                      /* the end of `.state/errors` when the command began */
+    struct bytes *patched; /* the new value, unless the extent is EXTENT_WHOLE */
+    struct bytes *shown;   /* the value in the tree before the latest plan; may be NULL */
+    struct zstat seen;     /* of the node that the latest plan was made from */
+    struct work_watch watch;
+    bool was_dropped;    /* It has failed although its change is stored. */
+    uint64_t errors_end; /* the end of `.state/errors` when the command began */
 };
 
 static inline const char *edit_target(const struct edit *e)

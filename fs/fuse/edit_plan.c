@@ -144,6 +144,8 @@ static void complete_request(struct edit *e)
     r->selection = h ? h->selection : SELECTION_NONE;
     r->follows_lines = h && h->applied_lines;
     r->appends = h && (h->flags & O_APPEND);
+    const char *suffix = name_temporary_suffix(path_name(edit_target(e)));
+    r->stem = suffix ? (size_t)(suffix - edit_target(e)) : 0;
     r->can_ask = can_ask(e);
     r->agreed = e->agreed;
     r->interrupted = r->step > 0 && process_is_told_to_end(e->pid, fuse_req_interrupted(e->req));
@@ -244,7 +246,5 @@ enum edit_state edit_make_plan(struct edit *e)
 
 bool edit_plan_blocks(const struct mount *m, const char *path)
 {
-    unsigned flags = path ? policy_describe(m->policy, path).flags : 0;
-    return (flags & (PATH_BLOCKS | PATH_PLANNED)) ||
-           ((flags & PATH_BLOCKS_IF_EXISTS) && mirror_exists(m->mirror, path));
+    return path && policy_path_is(m->policy, path, PATH_BLOCKS | PATH_PLANNED);
 }

@@ -53,7 +53,6 @@ struct mount {
     bool mounted;
     atomic_bool serving;                /* the kernel has said hello */
     bool kernel_opens_directories;      /* ops_dir.c */
-    atomic_bool failed_at_close;        /* mount_has_failed_at_close() */
     _Atomic uint64_t epoch, cached_ino; /* snapshot.h */
     struct stamps *stamps;
     struct inode_table *inodes;

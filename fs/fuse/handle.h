@@ -56,8 +56,9 @@ struct handle {
     bool awaits_last_close;   /* a close has left the last line unapplied, because more of it could come */
 
     /* ---- learned early, because a close cannot ask /proc (writer.h) ---- */
-    pid_t process; /* caller_process_id() of the opener; 0 for a reader */
-    uid_t user;    /* of the opener */
+    pid_t process;      /* caller_process_id() of the opener; 0 for a reader */
+    uid_t user;         /* of the opener */
+    bool in_saved_tree; /* as in struct request */
     bool was_flushed;
     atomic_bool is_redirection; /* as in struct operation */
     bool is_of_vim;             /* only with policy.holds_writes */

@@ -127,6 +127,7 @@ static void set_shape(struct inode_table *t, struct inode *i, const char *path)
     i->marker = t->policy->guard && (traits.flags & PATH_MARKER);
     i->stays = traits.flags & (i->type == INODE_DATA ? PATH_DATA_KEPT : PATH_PERMANENT);
     i->is_stable = traits.flags & PATH_STABLE;
+    i->is_request = (traits.flags & (PATH_REQUEST | PATH_MARKER | PATH_DIRECTORY)) == PATH_REQUEST;
 }
 
 /* Drops an inode that nobody has any more. */

@@ -96,6 +96,7 @@ struct inode {
     bool marker;        /* PATH_MARKER, with policy.guard */
     bool stays;         /* no write removes this name */
     bool is_stable;     /* PATH_STABLE */
+    bool is_request;    /* PATH_REQUEST, unless it is a marker */
     uint64_t nlookup;   /* table lock */
     atomic_uint opens;  /* set under the table lock */
     atomic_int creator; /* pid of who has it open since creating it: his `touch` is no second one */

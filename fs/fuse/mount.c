@@ -298,11 +298,6 @@ bool mount_is_possible(const char *mountpoint)
     return pid > 0 && waitpid(pid, &status, 0) == pid && status == 0;
 }
 
-bool mount_has_failed_at_close(struct mount *m)
-{
-    return m->failed_at_close;
-}
-
 bool mount_has_kept_removed_file(struct mount *m)
 {
     unsigned kept = history_count_kept(callers_lock(m));

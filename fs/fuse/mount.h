@@ -19,8 +19,7 @@ struct mount_config {
     const char *mountpoint;  /* absolute */
     GPtrArray *fuse_options; /* strings for -o, already without our own */
     bool read_only, raw;
-    bool waits;   /* --wait */
-    bool strict;  /* --wait=strict */
+    bool waits;   /* false with --wait=none */
     bool is_live; /* the tree is a running cluster's, so a directory can be unlistable */
     uid_t uid;    /* whose the files are */
     gid_t gid;
@@ -40,8 +39,6 @@ int mount_open(const struct mount_config *config, struct mount **ret, char **ret
 int mount_open_local(const struct mount_config *config, struct mount **ret, int *ret_socket, char **ret_why);
 /* Can this process mount there? It tries, in a child that prints nothing. Before there are threads. */
 bool mount_is_possible(const char *mountpoint);
-/* Has a write failed at the close of its file or after it? A shell does not notice that. Any thread. */
-bool mount_has_failed_at_close(struct mount *m);
 /* Returns whether a program was told that it had removed a restored file, and has not created that file again. */
 bool mount_has_kept_removed_file(struct mount *m);
 /* Serves until unmounted or mount_stop(). Starts the notify thread. 0 for a clean end. */

@@ -119,7 +119,7 @@ static void set_size(fuse_req_t req, struct inode *i, off_t size, struct fuse_fi
     handle_unref(h);
 }
 
-/* With --wait, the work of a touch can remove the znode. Only an open inode still has attributes for the reply. */
+/* The work of a touch can remove the znode. Only an open inode still has attributes for the reply. */
 static void touched(struct edit *e, int err)
 {
     struct inode_table *inodes = e->mount->inodes;

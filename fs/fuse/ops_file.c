@@ -132,11 +132,13 @@ static void open_to_write(fuse_req_t req, struct inode *i, int flags)
         open_node(req, i, ruling.flags, false, false);
 }
 
+/* After ESTALE, the kernel looks the name up again, but only once. With several writers, a request such as a plan can
+ * be done between the lookup and the open both times. So it can still be replaced, which creates the next request. */
 void op_open(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 {
     struct mount *m = mount_of(req);
     struct inode *i = inode_get(m->inodes, ino);
-    if (!i || is_dead(m, i))
+    if (!i || (is_dead(m, i) && !(i->is_request && wants_truncation(fi->flags))))
         fuse_reply_err(req, ESTALE);
     else if (i->type == INODE_VIRTUAL)
         virtual_open(req, i, fi->flags);
@@ -222,6 +224,8 @@ static void open_existing(fuse_req_t req, const struct entry *entry, int flags)
     struct inode *i = entry_inode(mount_of(req), entry);
     if (i)
         open_node(req, i, flags, true, entry->copy);
+    else if (must_be_staged(mount_of(req), entry->path)) /* It has gone since it was found. */
+        create_staged(req, entry, flags);
     else
         fuse_reply_err(req, ESTALE);
     inode_unref(i);

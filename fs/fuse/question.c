@@ -9,6 +9,7 @@
 #include "fs/fuse/terminal/notices.h"
 #include "fs/fuse/virtual.h"
 #include "fs/fuse/waits.h"
+#include "fs/tree/work_report.h"
 
 /* The asker's reference goes with the answer, which may come long after the request has been interrupted. */
 struct pending_question {
@@ -21,6 +22,7 @@ struct pending_question {
     struct inode *inode;
     struct read_range range;
     size_t count;
+    struct work_watch watch;
     uint64_t change; /* STATE_WRITE: from notices_begin_change() */
     fuse_req_t req;  /* from pending_take(); NULL if nobody waits any more */
     bool plus;
@@ -32,6 +34,7 @@ static void question_free(struct pending *p)
     handle_unref(q->handle);
     inode_unref(q->inode);
     bytes_unref(q->value);
+    work_report_unref(q->watch.report);
     g_free(q->path);
     g_free(q);
 }
@@ -116,7 +119,7 @@ static void reply_error(fuse_req_t req, const struct pending_question *q, int er
     if (is_missing_operand(q, err))
         callers_note_failed_lookup(req, err, q->path, "it does not exist, so nothing was removed: ls shows the names");
     if (q->question.query == STATE_WRITE && q->count == 0)
-        q->mount->failed_at_close = true;
+        note_lost_write(q->mount, q->path, "the value was refused; .state/errors has the reason");
     if (q->question.for_size && err != ENOENT)
         computed_reply_size(req, q->inode, NULL, q->question.epoch);
     else
@@ -163,9 +166,9 @@ static void finish(struct pending_question *q, const struct state_answer *a)
     pending_unref(&q->pending);
 }
 
-static void work_ended(void *question)
+static void work_ended(void *question, int err, const char *why)
 {
-    finish(question, &(struct state_answer){0});
+    finish(question, &(struct state_answer){.err = err});
 }
 
 static void answered(struct state_question *question, const struct state_answer *a)
@@ -174,7 +177,8 @@ static void answered(struct state_question *question, const struct state_answer 
     struct waits *waits = q->mount->waits;
     q->req = pending_take(&q->pending);
     if (waits && q->req && question->query == STATE_WRITE && a->err == 0)
-        waits_add(waits, &(struct waiting_change){q->req, q->path, &question->gen, question->requester, work_ended, q});
+        waits_add(waits, &(struct waiting_change){
+                                 q->req, q->path, &question->gen, question->requester, &q->watch, work_ended, q});
     else
         finish(q, a);
 }
@@ -203,12 +207,15 @@ void question_ask(fuse_req_t req, const struct question *question)
     q->range = question->range;
     q->count = question->count;
     q->plus = question->plus;
-    if (question->query == STATE_WRITE)
+    if (question->query == STATE_WRITE) {
         q->change = notices_begin_change(m->config.notices);
+        q->watch = waits_watch(m);
+    }
     q->question = (struct state_question){
             .query = question->query,
             .path = q->path,
             .value = q->value,
+            .report = q->watch.report,
             .gen = settle_hold_background_now(m->settle), /* It can wait for a silent broker. */
             .epoch = snapshots_epoch(m),
             .caller = fuse_req_ctx(req)->pid,

@@ -67,6 +67,12 @@ void refuse_size(fuse_req_t req, struct inode *i, int err)
         refuse_plainly(req, err, path);
 }
 
+void note_lost_write(const struct mount *m, const char *path, const char *why)
+{
+    if (m->policy->write_was_lost)
+        m->policy->write_was_lost(m->policy->ctx, path, why);
+}
+
 static char *path_of(struct mount *m, struct inode *i)
 {
     if (i->type == INODE_VIRTUAL)

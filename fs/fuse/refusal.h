@@ -10,6 +10,7 @@
 #include "fs/fuse/fusefs.h"
 
 #define TOO_LARGE "a znode holds at most 1000000 bytes"
+#define OLD_VALUE_STAYS "an empty value changes nothing: the old value stays"
 #define NO_HARD_LINKS "hard links are not supported: copy the value with cp"
 
 /* The cause of an error that nobody has explained. */
@@ -27,6 +28,9 @@ void refuse_in_state(fuse_req_t req, int err, enum request_type type, const char
 void refuse_size(fuse_req_t req, struct inode *i, int err);
 /* FUSE thread. `why` NULL: refusal_words(). */
 void refuse_inode(fuse_req_t req, int err, struct inode *i, const char *why);
+
+/* Tells the policy of a failure at a close or after it, which a shell does not notice. Any thread. */
+void note_lost_write(const struct mount *m, const char *path, const char *why);
 
 /* The path of any inode, or of `name` in it unless that is NULL. To be freed. FUSE thread. */
 char *refusal_path(struct mount *m, fuse_ino_t ino, const char *name);

@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include "fs/fuse/caller.h"
+#include "fs/fuse/refusal.h"
 #include "fs/fuse/virtual.h"
 #include "fs/fuse/write_value.h"
 
@@ -125,7 +126,7 @@ void virtual_lines_write(fuse_req_t req, struct handle *h, const char *data, siz
 
 static int fail_at_close(struct mount *m, struct handle *h, const char *why)
 {
-    m->failed_at_close = true;
+    note_lost_write(m, h->inode->virtual_file->path, why);
     return fail(m, h, EINVAL, why);
 }
 

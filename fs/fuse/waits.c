@@ -1,9 +1,11 @@
 #include "fs/fuse/waits.h"
 
+#include <errno.h>
 #include <time.h>
 #include "fs/base/clock.h"
 #include "fs/fuse/caller.h"
 #include "fs/fuse/snapshot.h"
+#include "fs/tree/work_report.h"
 
 enum { LIMIT_MS = 10000 };
 
@@ -14,6 +16,7 @@ struct wait {
     struct waiting_change change;
     gen_t bound;
     int64_t deadline_ms;
+    uint64_t progress; /* settle_progress() when the deadline was set */
 };
 
 struct waits {
@@ -28,11 +31,37 @@ struct waits {
 
 /* ---- one wait ---- */
 
-static void reply(struct mount *m, const struct waiting_change *change)
+struct work_watch waits_watch(const struct mount *m)
 {
+    const struct store *store = m->config.store;
+    return (struct work_watch){.report = m->waits && !m->raw ? work_report_new() : NULL,
+            .store_failures = store->failures,
+            .store_shortages = store->shortages};
+}
+
+static bool has_store_failed(const struct store *store, const struct work_watch *w)
+{
+    /* A deletion has space reserved for it, although other work that the controller retries meanwhile may not fit. */
+    return store->failures != w->store_failures || (store->shortages != w->store_shortages && !w->makes_room);
+}
+
+/* Replies with `err`, or else with an error if the work was dropped. */
+static void reply(struct mount *m, const struct waiting_change *change, int err, const char *why)
+{
+    g_autofree char *refusal = work_report_refusal(change->watch->report);
+    if (change->watch->report && has_store_failed(m->config.store, change->watch)) {
+        err = EIO;
+        why = "the change stays stored, but the store has failed or is full, so its work may not be done; see "
+              ".state/status";
+    } else if (refusal) {
+        err = EINVAL;
+        why = refusal;
+    }
+    if (why)
+        journal_error(m->errors, err, change->path, "%s", why);
     *change->gen = settle_hold_background_now(m->settle);
     snapshots_expire(m); /* Other processes may have read `.state` while the work was half done. */
-    change->reply(change->arg);
+    change->reply(change->arg, err, why);
 }
 
 static bool is_done(struct mount *m, const struct wait *wait)
@@ -40,23 +69,47 @@ static bool is_done(struct mount *m, const struct wait *wait)
     return settle_change_is_done(m->settle, *wait->change.gen, wait->bound);
 }
 
-/* Returns true, after a warning, if the wait must end although its work is not done. */
-static bool ends_early(struct mount *m, const struct wait *wait, bool closed)
+/* kafkafs cannot see the progress of a live cluster's work, so there the limit is for the whole wait. */
+static bool has_timed_out(struct mount *m, struct wait *wait)
 {
-    fuse_req_t req = wait->change.req;
-    const char *why;
-    if (closed) {
-        why = "kafkafs is shutting down before its work is done";
-    } else if (fuse_req_interrupted(req) && caller_has_signal(req)) {
-        why = "a signal has ended the wait for its work. To wait for that: cat .state/settled";
-    } else if (monotonic_ms() >= wait->deadline_ms) {
-        settle_mark_overdue(m->settle);
-        why = "its work is not done after 10 seconds. Later changes do not wait for this work, or for work that is "
-              "stuck behind it. To wait for all of it: cat .state/settled";
-    } else {
-        return false;
+    uint64_t progress = m->config.is_live ? 0 : settle_progress(m->settle, wait->bound);
+    if (progress > wait->progress) {
+        wait->progress = progress;
+        wait->deadline_ms = monotonic_ms() + LIMIT_MS;
     }
-    journal_error(m->errors, 0, wait->change.path, "the change was made, but %s", why);
+    return monotonic_ms() >= wait->deadline_ms;
+}
+
+static void time_out(struct mount *m, const struct waiting_change *change)
+{
+    settle_mark_overdue(m->settle);
+    if (change->watch->report && !m->config.is_live)
+        reply(m, change, ETIMEDOUT,
+                "the change stays stored, but its work has made no progress for 10 seconds. Check the disks of the "
+                "brokers and of the cluster directory. The work goes on when they respond; to wait for it: cat "
+                ".state/settled");
+    else
+        reply(m, change, 0,
+                "the change was made, but its work is not done after 10 seconds. Later changes do not wait for this "
+                "work, or for work that is stuck behind it. To wait for all of it: cat .state/settled");
+}
+
+/* Replies, and returns true, if the wait is over. */
+static bool end_if_due(struct mount *m, struct wait *wait, bool closed)
+{
+    const struct waiting_change *change = &wait->change;
+    if (is_done(m, wait))
+        reply(m, change, 0, NULL);
+    else if (closed)
+        reply(m, change, 0, "the change was made, but kafkafs is shutting down before its work is done");
+    else if (fuse_req_interrupted(change->req) && caller_has_signal(change->req))
+        reply(m, change, 0,
+                "the change was made, but a signal has ended the wait for its work. To wait for that: cat "
+                ".state/settled");
+    else if (has_timed_out(m, wait))
+        time_out(m, change);
+    else
+        return false;
     return true;
 }
 
@@ -67,12 +120,10 @@ static void end_due_waits(struct mount *m, GQueue *waiting, bool closed)
     for (guint left = waiting->length; left > 0; left--) {
         struct wait *wait = g_queue_pop_head(waiting);
         WORK_FOR(wait->change.requester);
-        if (is_done(m, wait) || ends_early(m, wait, closed)) {
-            reply(m, &wait->change);
+        if (end_if_due(m, wait, closed))
             g_free(wait);
-        } else {
+        else
             g_queue_push_tail(waiting, wait);
-        }
     }
 }
 
@@ -121,13 +172,9 @@ void waits_add(struct waits *w, const struct waiting_change *change)
 {
     struct mount *m = w->mount;
     settle_release(m->settle, settle_background(*change->gen));
-    const struct wait wait = {*change, settle_begin(m->settle), monotonic_ms() + LIMIT_MS};
-    if (is_done(m, &wait)) {
-        reply(m, change);
-    } else if (!hand_over(w, &wait)) {
-        ends_early(m, &wait, /* closed= */ true);
-        reply(m, change);
-    }
+    struct wait wait = {*change, settle_begin(m->settle), monotonic_ms() + LIMIT_MS, 0};
+    if (is_done(m, &wait) || !hand_over(w, &wait))
+        end_if_due(m, &wait, /* closed= */ true);
 }
 
 int waits_new(struct mount *m, struct waits **ret)

@@ -1,7 +1,8 @@
 #pragma once
 /*
- * With --wait, the reply to a change waits until the work that follows from the change is done (fs/base/settle.h).
- * One thread ends all waits: when the work is done, after ten seconds, on a signal to the caller, or at the unmount.
+ * The reply to a change waits until the work that follows from the change is done (fs/base/settle.h), and is an error
+ * if that work was dropped. One thread ends all waits: when the work is done, after ten seconds without progress, on a
+ * signal to the caller, or at the unmount.
  *
  * The kernel keeps the locks of a request until its reply, and most invalidations need a directory's lock. So a change
  * never waits for the notifier. Instead, the kernel gets nothing to cache that only the notifier could take back:
@@ -14,6 +15,15 @@
 
 struct waits;
 
+/* What decides whether a change's work was dropped. */
+struct work_watch {
+    struct work_report *report;               /* a reference; NULL if the change is not judged */
+    unsigned store_failures, store_shortages; /* the store's counts before the change */
+    bool makes_room;                          /* as its transaction does */
+};
+/* Starts to watch, before a change. A mount that does not wait, or has -o raw, judges nothing. */
+struct work_watch waits_watch(const struct mount *m);
+
 /* A change that has been made. Its pointers must stay valid until `reply` is called. */
 struct waiting_change {
     fuse_req_t req;
@@ -22,7 +32,9 @@ struct waiting_change {
      * it calls `reply`. */
     gen_t *gen;
     struct requester requester;
-    void (*reply)(void *arg);
+    const struct work_watch *watch;
+    /* If `err` is not 0, the change is stored all the same, and `why` is in `.state/errors`. */
+    void (*reply)(void *arg, int err, const char *why);
     void *arg;
 };
 

@@ -27,7 +27,7 @@ bool must_be_staged(struct mount *m, const char *path);
 bool empty_touch(fuse_req_t req, struct inode *i);
 /* Warns that an empty value changes nothing, if the node has a value. */
 void empty_warn(struct mount *m, struct inode *i);
-/* The last close: says it if no value has come. */
+/* The last close: reports a lost write if no value has come. */
 void empty_release(fuse_req_t req, struct handle *h);
 
 /* ---- write_at_close.c: taken whole at a close ---- */

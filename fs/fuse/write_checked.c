@@ -5,14 +5,23 @@
 #include "fs/fuse/write.h"
 #include "fs/fuse/write_value.h"
 
+static bool all_space(const char *data, size_t len)
+{
+    for (size_t i = 0; i < len; i++)
+        if (!g_ascii_isspace(data[i]))
+            return false;
+    return true;
+}
+
 static enum verdict check(struct mount *m, struct handle *h, char **ret_why)
 {
     if (h->inode->format == FORMAT_NUMBER)
         return staging_check_number(h->staging, ret_why);
     if (value_is_json(h))
         return staging_check_json(h->staging, ret_why);
-    int err = lines_check(m, h, ret_why);
-    return err != 0 ? VERDICT_IMPOSSIBLE : staging_len(h->staging) > 0 ? VERDICT_PREFIX : VERDICT_EMPTY;
+    if (lines_check(m, h, ret_why) != 0)
+        return VERDICT_IMPOSSIBLE;
+    return all_space(staging_data(h->staging), staging_len(h->staging)) ? VERDICT_EMPTY : VERDICT_PREFIX;
 }
 
 static void refuse_value(fuse_req_t req, struct handle *h, const char *why)
@@ -22,14 +31,6 @@ static void refuse_value(fuse_req_t req, struct handle *h, const char *why)
     bool appends = h->flags & O_APPEND && !h->fresh && staging_len(h->staging) > 0;
     g_autofree char *reason = g_strconcat(why, appends ? " (to replace the value, use > instead of >>)" : "", NULL);
     value_refuse(req, h, ANSWER_WRITE, EINVAL, reason);
-}
-
-static bool all_space(const char *data, size_t len)
-{
-    for (size_t i = 0; i < len; i++)
-        if (!g_ascii_isspace(data[i]))
-            return false;
-    return true;
 }
 
 /* A server may refuse lines that check_lines() accepts, and a shell does not see an error at close. */

@@ -1,67 +1,57 @@
-/* New files that no value has come for, where the znode begins with one: `touch f` fails, and of `: > f`, whose close
- * nobody looks at, `.state/errors` says it. The words are the policy's refusal of an empty value. */
-#include "fs/fuse/edit.h"
+/* Files that are left empty or blank, although their znodes need a value. `touch f` of a new one fails. Nobody looks at
+ * the close of `: > f`, so that is a lost write. */
+#include <errno.h>
+#include "fs/fuse/refusal.h"
 #include "fs/fuse/write.h"
 
 static bool is_unmade(struct mount *m, struct inode *i)
 {
     if (m->raw || i->type != INODE_STAGED || i->staged->action || i->staged->made)
         return false;
-    return !inode_has_node(m->inodes, i) && i->staged->size == 0;
+    return !inode_has_node(m->inodes, i);
 }
 
-static void offer_empty(fuse_req_t req, struct inode *i, enum edit_call call, void (*finish)(struct edit *e, int err))
+static bool has_value(struct mount *m, const struct inode *i, const char *path)
 {
-    struct edit *e = edit_new(req, REQ_SET, i->staged->path, finish);
-    if (!i->staged->data) /* somebody else may have made it */
-        e->creation = CREATION_IF_MISSING;
-    e->value = bytes_new("", 0);
-    e->inode = inode_ref(i);
-    e->call = call;
-    edit_submit(e);
-}
-
-static void touched(struct edit *e, int err)
-{
-    e->inode->staged->refused = err != 0;
-    if (err != 0)
-        fuse_reply_err(e->req, err);
-    else
-        reply_attr(e->req, e->inode);
-    edit_free(e);
+    g_autoptr(Bytes) data = NULL;
+    mirror_get(m->mirror, path, &data, NULL);
+    return data && data->len > 0 && i->format != FORMAT_OPAQUE;
 }
 
 bool empty_touch(fuse_req_t req, struct inode *i)
 {
-    bool unmade = is_unmade(mount_of(req), i);
-    if (unmade)
-        offer_empty(req, i, CALL_OTHER, touched);
-    return unmade;
-}
-
-static void released(struct edit *e, int err)
-{
-    if (err != 0)
-        e->mount->failed_at_close = true;
-    edit_free(e);
+    struct mount *m = mount_of(req);
+    if (!is_unmade(m, i) || i->staged->size > 0 || has_value(m, i, i->staged->path)) /* Another writer was quicker. */
+        return false;
+    g_autofree char *why = m->policy->why_needed(i->staged->path, i->staged->data);
+    i->staged->refused = true;
+    refuse(req, EINVAL, i->staged->path, "%s", why);
+    return true;
 }
 
 void empty_warn(struct mount *m, struct inode *i)
 {
     g_autofree char *path = inode_path(m->inodes, i);
-    struct bytes *data = NULL;
-    mirror_get(m->mirror, path, &data, NULL);
-    if (data && data->len > 0 && i->format != FORMAT_OPAQUE)
-        journal_error(m->errors, 0, path, "an empty value changes nothing: the old value stays");
-    bytes_unref(data);
+    if (has_value(m, i, path))
+        journal_error(m->errors, 0, path, OLD_VALUE_STAYS);
 }
 
 void empty_release(fuse_req_t req, struct handle *h)
 {
+    struct mount *m = mount_of(req);
+    struct inode *i = h->inode;
     /* Lines can be applied and leave no node: they remove a key, or the cluster does not show it. */
-    bool has_taken_lines = h->appending && h->inode->format == FORMAT_CONFIG;
-    if (h->created && !has_taken_lines && is_unmade(mount_of(req), h->inode) && !h->inode->staged->refused)
-        offer_empty(req, h->inode, CALL_LAST_CLOSE, released);
-    else if (h->fresh && !h->created)
-        empty_warn(mount_of(req), h->inode);
+    if (!h->fresh || (h->appending && i->format == FORMAT_CONFIG))
+        return;
+    g_autofree char *path = inode_path(m->inodes, i), *why = NULL;
+    if (h->created && is_unmade(m, i) && !i->staged->refused)
+        why = m->policy->why_needed(path, i->staged->data);
+    else if (!h->created && has_value(m, i, path))
+        why = g_strdup(OLD_VALUE_STAYS);
+    else if (!h->created && i->is_request && !mirror_exists(m->mirror, path)) /* It was done after the open. */
+        why = m->policy->why_needed(path, false);
+    if (why && h->in_saved_tree)
+        journal_error(m->errors, 0, path, "not copied: %s", why);
+    else if (why)
+        value_refuse(req, h, ANSWER_NONE, EINVAL, why);
 }

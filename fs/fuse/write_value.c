@@ -123,7 +123,7 @@ void value_made(struct edit *e)
 void value_answer(struct edit *e, enum answer answer, int err)
 {
     if (err != 0 && (answer == ANSWER_FLUSH || answer == ANSWER_NONE))
-        e->mount->failed_at_close = true;
+        note_lost_write(e->mount, edit_target(e), e->reason ? e->reason : refusal_words(err));
     /* The answer brings the next request. */
     atomic_store_explicit(&e->handle->busy, false, memory_order_release);
     if (answer == ANSWER_NONE)

@@ -42,9 +42,10 @@ enum path_flag {
     /* plan() may wait for a server. It is then called on a thread of its own, and can refuse lines that check_lines()
      * accepts. */
     PATH_BLOCKS = 1 << 11,
-    PATH_BLOCKS_IF_EXISTS = 1 << 12,
+    /* Its value asks the cluster to do something, and the cluster removes the znode afterwards. */
+    PATH_REQUEST = 1 << 12,
     /* The cluster's work never removes it, except together with a directory above it. So the kernel may cache the name
-     * with --wait too. */
+     * although changes wait for their work. */
     PATH_STABLE = 1 << 13,
     PATH_RESTORED = 1 << 14, /* Its removal is undone if it began a replacement that fails (fs/fuse/callers/). */
 
@@ -122,6 +123,9 @@ struct request {
     bool is_cut;                 /* REQ_APPEND: the writer seems to have more lines */
     bool follows_lines;          /* REQ_APPEND in `.state`: earlier lines of this open file have been applied */
     bool appends;                /* the file was opened with O_APPEND */
+    bool in_saved_tree;          /* its caller copies a whole tree, and has not asked for this file in particular */
+    bool is_named;               /* REQ_MKDIR with CONTEXT_COPY: the caller's command line names the directory */
+    size_t stem;                 /* if the name looks like a temporary file of another, the length of that one's path */
     bool can_ask;                /* its caller waits in the foreground of a terminal, so the plan may be PLAN_ASK */
     bool is_provisional;         /* after REFUSAL_HELD it is planned again, so the policy must not keep it */
     const struct prompt *agreed; /* of its last plan, if the answer was yes */
@@ -132,7 +136,7 @@ struct request {
     unsigned recursion;          /* of a removal: how many levels above `path` it began (policy.asks_recursion) */
     uint64_t topic;              /* CONTEXT_RESTORATION: policy.topic_of at the time of the removal */
     unsigned step;               /* how many plans with `more` have succeeded for it */
-    struct work_report *report;  /* for the transactions that plan() commits itself; may be NULL (work_report.h) */
+    struct work_report *report;  /* learns whether the cluster drops the work; may be NULL (work_report.h) */
     int64_t arrived_ms;          /* CLOCK_MONOTONIC: when it began to wait for its plan */
 };
 
@@ -217,6 +221,8 @@ struct policy {
      * staged, so that every shell sees it where plan() would refuse at the close. 0, or an errno with a reason to be
      * freed. Not asked in a raw mount. */
     int (*may_write)(const char *path, bool creates, char **ret_reason);
+    /* Returns why a new znode, or the `.data` of a directory, cannot be left empty, to be freed. Any thread. */
+    char *(*why_needed)(const char *path, bool is_data);
     /* Are these next lines of a FORMAT_CONFIG value good for `path`? `keys` is the set of the keys of the earlier lines
      * (a key twice is refused), to which a success adds those of the finished lines. The last may have no newline: if
      * it has not `ended`, more of it may come, and it is refused only if that cannot make it right. 0, or an errno with
@@ -259,6 +265,9 @@ struct policy {
      * function may be NULL. */
     char *(*why_fixed)(const char *path, enum request_type type);
     void (*ask)(void *ctx, struct state_question *q);
+    /* A write has failed at the close of its file or after it, which a shell does not notice. Any thread. May be NULL.
+     */
+    void (*write_was_lost)(void *ctx, const char *path, const char *why);
     /* A read of this file has been answered with the content that was computed for a stat. May be NULL. */
     void (*was_read)(void *ctx, const char *path);
 };

@@ -38,13 +38,14 @@ struct state_answer {
 /* The asker keeps path, value and generation until the answer. */
 struct state_question {
     enum state_query query;
-    const char *path;          /* "/.state/..." */
-    const struct bytes *value; /* STATE_WRITE */
-    gen_t gen;                 /* held */
-    uint64_t epoch;            /* changes with each write to the mount and each read of `settled` */
-    pid_t caller;              /* the id of the asking thread; 0 if unknown */
-    bool for_size;             /* STATE_READ for a stat: a failure is not written to `.state/errors` */
-    bool in_outage;            /* the store is out of reach, so the tree may be very old */
+    const char *path;           /* "/.state/..." */
+    const struct bytes *value;  /* STATE_WRITE */
+    struct work_report *report; /* STATE_WRITE; may be NULL (work_report.h) */
+    gen_t gen;                  /* held */
+    uint64_t epoch;             /* changes with each write to the mount and each read of `settled` */
+    pid_t caller;               /* the id of the asking thread; 0 if unknown */
+    bool for_size;              /* STATE_READ for a stat: a failure is not written to `.state/errors` */
+    bool in_outage;             /* the store is out of reach, so the tree may be very old */
     struct requester requester;
     void (*answer)(struct state_question *q, const struct state_answer *answer);
     void *answerer; /* for whoever answers, until then */

@@ -32,14 +32,6 @@ void entity_update_clear(struct entity_update *u)
     bytes_unref(u->value);
 }
 
-static bool sets_keys(const GArray *edits)
-{
-    for (guint i = 0; edits && i < edits->len; i++)
-        if (g_array_index(edits, struct config_edit, i).op != CONFIG_DELETE)
-            return true;
-    return false;
-}
-
 /* Returns why brokers would not apply this znode to the user or client that it names, or NULL if they would. */
 static const char *why_misread(const struct admin *a, const char *path)
 {
@@ -56,18 +48,15 @@ static const char *why_misread(const struct admin *a, const char *path)
 
 /* Checks that the name is percent-encoded as Kafka encodes it. Brokers decode the name, so a znode with another
  * spelling would replace the real user's credentials. */
-static int check_name_encoding(const struct admin *a, const char *path, struct plan *plan, char **ret_why)
+static int check_name_encoding(const struct admin *a, const char *path, char **ret_why)
 {
     g_autofree char *encoded = config_encoded_path(&a->dialect, path);
     bool named = path_is_under(path, "/config/users") || path_is_under(path, "/config/clients");
-    const char *misread = a->checks_writes && named ? why_misread(a, path) : NULL;
+    const char *misread = named ? why_misread(a, path) : NULL;
     if (!encoded)
         return misread ? explain(EINVAL, ret_why, "%s", misread) : 0;
-    g_autofree char *advice = likely_name_encoding_advice(a->mirror, encoded, /* as_file= */ true);
-    if (a->checks_writes)
-        return explain(EINVAL, ret_why, "%s", advice);
-    plan_warn(plan, "%s", advice);
-    return 0;
+    *ret_why = likely_name_encoding_advice(a->mirror, encoded, /* as_file= */ true);
+    return EINVAL;
 }
 
 static void warn_of_unknown_keys(const struct entity_update *u, struct plan *plan)
@@ -99,7 +88,7 @@ static void merge_edits(const struct admin *a, struct entity_update *u, struct p
 {
     const struct alter_config *op = u->op;
     char *why = NULL;
-    int err = sets_keys(op->edits) ? check_name_encoding(a, op->path, plan, &why) : 0;
+    int err = a->strict && config_edits_set_keys(op->edits) ? check_name_encoding(a, op->path, &why) : 0;
     if (err == 0)
         err = -config_entity_parse(&a->dialect, op->path + strlen("/config/"), &u->entity, &why);
     if (err == 0)
@@ -121,7 +110,7 @@ static void merge_edits(const struct admin *a, struct entity_update *u, struct p
     if (u->entity.kind == ENTITY_USER)
         warn_of_unusable_password(u, plan);
     config_warn_of_name(a, u, plan);
-    g_autoptr(GPtrArray) keys = a->checks_writes ? config_changed_keys(u->before, u->after) : NULL;
+    g_autoptr(GPtrArray) keys = a->as_live ? config_changed_keys(u->before, u->after) : NULL;
     for (guint i = 0; keys && i < keys->len; i++) {
         const char *key = keys->pdata[i], *value = g_hash_table_lookup(u->after, key);
         if (value && !writer_refuse_overlong(key, "a key", plan))
@@ -245,6 +234,16 @@ static int refuse_password(const struct admin *a, const struct entity_update *u,
             is_copy ? "hidden passwords cannot be copied, and " : "", bootstrap, u->entity.name, word);
 }
 
+/* Only a hosted broker's file is known, also while that broker is down. */
+static bool lacks_encoder_secret(const struct admin *a, const struct config_entity *e)
+{
+    int32_t broker;
+    if (!admin_kind(a).hosted_brokers || !path_number(e->name, &broker))
+        return false;
+    g_autofree char *secret = a->brokers.file_value(a->brokers.ctx, broker, "password.encoder.secret");
+    return !secret;
+}
+
 static int validate_on_brokers(const struct admin *a, const struct entity_update *u, struct plan *plan, char **ret_why)
 {
     const struct config_entity *e = &u->entity;
@@ -256,6 +255,9 @@ static int validate_on_brokers(const struct admin *a, const struct entity_update
         const struct config_def *def = config_entity_def(e, key);
         if (def && def->type == TYPE_PASSWORD && value && !dynamic_broker_password_encoded(value))
             return refuse_password(a, u, key, ret_why);
+        if (def && def->type == TYPE_PASSWORD && value && lacks_encoder_secret(a, e))
+            return explain(EINVAL, ret_why,
+                    "broker %s cannot decode %s, because its file has no password.encoder.secret", e->name, key);
         if (def && (def->rule == RULE_SCRAM || (def->type == TYPE_PASSWORD && value)))
             g_ptr_array_remove_index(keys, i); /* Requests cannot carry a secret's stored form, so skip the key. */
         else if (!old || config_entity_parse_value(e, key, old, NULL, NULL) == 0)
@@ -295,7 +297,7 @@ void config_check_for_znodes(const struct admin *a, void *state, struct plan *pl
     int err = config_check(&u->entity, u->before, u->after, &why);
     if (err == 0)
         err = encode_value(a, u, &why);
-    if (err == 0 && a->checks_writes && !u->is_accepted)
+    if (err == 0 && a->strict && !u->is_accepted)
         err = validate_on_brokers(a, u, plan, &why);
     if (err == 0)
         err = hosted_rules_check(a, u, u->op->broker, &why);
@@ -305,8 +307,8 @@ void config_check_for_znodes(const struct admin *a, void *state, struct plan *pl
 
 static void warn_of_missing_topic(const struct admin *a, const struct entity_update *u, struct plan *plan)
 {
-    if (a->checks_writes && u->value && !bytes_equal(u->value, u->node.now) && u->entity.kind == ENTITY_TOPIC)
-        missing_topic_warn(a, u->entity.name, "configuration", plan);
+    if (a->as_live && u->value && !bytes_equal(u->value, u->node.now) && u->entity.kind == ENTITY_TOPIC)
+        missing_topic_warn(a, u->entity.name, plan);
 }
 
 /* Warns if the placeholder of a hidden secret is written as a value. Earlier checks refuse that for Kafka's own
@@ -331,7 +333,7 @@ static void check_for_znodes(const struct admin *a, void *state, struct plan *pl
         return;
     warn_of_effects(a, u, plan);
     warn_of_placeholders(u, plan);
-    bool removes_nothing = u->op->scope == SCOPE_KEYS && !sets_keys(u->op->edits) &&
+    bool removes_nothing = u->op->scope == SCOPE_KEYS && !config_edits_set_keys(u->op->edits) &&
                            g_hash_table_size(u->before) == g_hash_table_size(u->after);
     if (u->op->validate_only || removes_nothing)
         plan->type = PLAN_NOTHING;
@@ -353,7 +355,7 @@ static void foresee_for_znodes(const struct admin *a, void *state, struct plan *
 void config_put_znode(const struct admin *a, void *state, struct plan *plan)
 {
     const struct entity_update *u = state;
-    bool conditional = a->checks_writes || u->op->scope == SCOPE_KEYS || u->op->seen;
+    bool conditional = a->as_live || u->op->scope == SCOPE_KEYS || u->op->seen;
     plan->plan_again = conditional;
     config_begin_write(a, state, plan);
     inherited_config_note_write(a, u);
@@ -442,7 +444,7 @@ static void check_for_requests(const struct admin *a, void *state, struct plan *
     struct entity_update *u = state;
     g_autoptr(GPtrArray) keys = keys_to_send(u);
     char *why = NULL;
-    int err = check_name_encoding(a, u->path, plan, &why);
+    int err = check_name_encoding(a, u->path, &why);
     u->described = true;
     if (err == 0 && !config_cluster_judges(&u->entity))
         err = config_check(&u->entity, u->before, u->after, &why);

@@ -2,6 +2,7 @@
 #include "controller/admin/configs/min_isr.h"
 #include "controller/admin/reassign/reassign.h"
 #include "controller/admin/record.h"
+#include "controller/admin/topics/missing_topic.h"
 #include "controller/admin/undo.h"
 #include "controller/kafka/json.h"
 #include "controller/kafka/staged.h"
@@ -42,7 +43,7 @@ static void add_move(const struct admin *a, struct batch *b, const struct reassi
         g_ptr_array_add(b->facts.missing, e->topic);
     if (!p)
         return;
-    if (a->checks_writes && lookup_topic_is_marked(a->mirror, e->topic) && (target || partition_is_moving(p))) {
+    if (a->strict && lookup_topic_is_marked(a->mirror, e->topic) && (target || partition_is_moving(p))) {
         plan_refuse(plan, EBUSY,
                 "topic %s is being deleted, so Kafka cannot start or cancel its reassignments. For advice: cat "
                 ".state/check",
@@ -54,7 +55,7 @@ static void add_move(const struct admin *a, struct batch *b, const struct reassi
         return;
     m.target = broker_ids_ref(target ? target : origin);
     m.in_progress = partition_is_moving(p);
-    if (a->checks_writes && target)
+    if (a->as_live && target)
         note_unregistered_brokers(a, &m, origin, !partition_has_target(p, target), plan);
     g_array_append_val(b->moves, m);
 }
@@ -133,7 +134,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         const struct reassignment_entry *e = &g_array_index(b->entries, struct reassignment_entry, i);
         add_move(a, b, e, cancels ? NULL : e->replicas, plan);
     }
-    if (a->checks_writes && plan->type == PLAN_TXN) {
+    if (a->as_live && plan->type == PLAN_TXN) {
         g_autoptr(GPtrArray) pings = reassign_ping_keepers(a, b);
         warn_of_few_replicas(a, b, plan);
         reassign_check_defaults(a, b, plan);
@@ -141,7 +142,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         reassign_check_keepers(a, b, pings, plan);
         reassign_check_silent(a, b, plan);
     }
-    if (a->checks_writes && b->kind == BATCH_PLAN && plan->type == PLAN_TXN)
+    if (a->as_live && b->kind == BATCH_PLAN && plan->type == PLAN_TXN)
         reassign_check_racks(a, b, plan);
     if (b->write && !cancels && plan->type == PLAN_TXN)
         mover_warn_of_shared_rates(a, b->entries, mover_limits(a->mover).rate, plan);
@@ -199,8 +200,12 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
 static void check_for_znodes(const struct admin *a, void *state, struct plan *plan)
 {
     const struct batch *b = state;
-    for (guint i = 0; i < b->facts.missing->len; i++)
-        plan_warn(plan, "topic %s does not exist, so it is not moved", (char *)b->facts.missing->pdata[i]);
+    for (guint i = 0; i < b->facts.missing->len; i++) {
+        const char *topic = b->facts.missing->pdata[i];
+        if (b->kind == BATCH_PLAN && missing_topic_refuse(a, topic, plan))
+            return;
+        plan_warn(plan, "topic %s does not exist, so it is not moved", topic);
+    }
     if (b->kind != BATCH_CANCEL && b->moves->len == 0)
         plan->type = PLAN_NOTHING;
 }
@@ -270,6 +275,7 @@ static void add_to_transaction(const struct admin *a, const struct batch *b, str
     for (guint i = 0; i < b->sent->len; i++) {
         const struct move *m = &g_array_index(b->sent, struct move, i);
         record_name(plan, names->pdata[i]);
+        write_await(a, REASSIGN_PARTITIONS, names->pdata[i]);
         reassignment_add(a->write->started, m->topic, m->partition, m->target);
     }
     if (b->kind == BATCH_CANCEL)

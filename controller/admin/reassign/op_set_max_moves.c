@@ -66,7 +66,7 @@ static void execute(const struct admin *a, void *state, struct plan *plan)
     const struct setting *s = state;
     mover_set_max_moves(a->mover, s->after);
     plan->carried_out = true;
-    if (a->checks_writes)
+    if (a->as_live)
         outcome_done(plan, NULL);
 }
 

@@ -66,7 +66,7 @@ static void execute(const struct admin *a, void *state, struct plan *plan)
     const struct setting *s = state;
     plan->carried_out = true;
     mover_set_rate(a, s->after, plan);
-    if (a->checks_writes)
+    if (a->as_live)
         outcome_done(plan, NULL);
 }
 

@@ -90,7 +90,8 @@ void reassign_select(const struct admin *a, struct batch *b)
 
 void reassign_take_over(const struct admin *a, const struct batch *b, struct plan *plan)
 {
-    if (b->kind != BATCH_PLAN || !b->write)
+    bool is_backup = a->write->request && a->write->request->in_saved_tree; /* It takes over no throttle. */
+    if (b->kind != BATCH_PLAN || !b->write || is_backup)
         return;
     bool has_adopted = mover_take_over(a, b->entries, /* is_trial= */ false, plan);
     bool throttles_moves = mover_limits(a->mover).rate.bytes > 0 && b->listing.exists;

@@ -1,5 +1,6 @@
 #include "controller/admin/topics/bare_topics.h"
 
+#include "controller/admin/topics/topics.h"
 #include "controller/kafka/lookup.h"
 #include "fs/base/sleeper.h"
 #include "fs/base/text.h"
@@ -18,8 +19,9 @@ struct bare_topics {
 
     pthread_mutex_t lock; /* protects all below */
     struct sleeper sleeper;
-    GHashTable *names; /* the set of the topics that mkdir has made, and that may still be bare */
-    unsigned writes;   /* how many writes to topics have begun and not ended */
+    GHashTable *names;      /* the set of the topics that mkdir has made, and that may still be bare */
+    GHashTable *unfinished; /* the set of the topics whose directories this mount has made; most are finished */
+    unsigned writes;        /* how many writes to topics have begun and not ended */
     int64_t due_us;
     bool is_timing, is_closing;
 };
@@ -84,10 +86,51 @@ void bare_topics_begin_write(struct bare_topics *b, const struct request *r)
     pthread_mutex_unlock(&b->lock);
 }
 
-static void end_write(void *bare_topics, enum txn_fate unused)
+/* Returns whether the topic has no partition, or the directory of a partition that its assignment lacks. */
+static bool is_unfinished(struct mirror *m, const char *topic)
 {
-    struct bare_topics *b = bare_topics;
+    g_autofree char *path = g_strconcat(TOPICS "/", topic, "/partitions", NULL);
+    g_autoptr(GPtrArray) directories = mirror_children(m, path);
+    bool has_extra = directories && directories->len > topic_count_partitions(m, topic);
+    return (has_extra || lookup_topic_is_bare(m, topic)) && !lookup_topic_is_marked(m, topic);
+}
+
+void bare_topics_list(struct bare_topics *b, GString *out)
+{
     pthread_mutex_lock(&b->lock);
+    g_autoptr(GPtrArray) names = text_sorted_keys(b->unfinished);
+    for (guint i = 0; i < names->len; i++)
+        if (is_unfinished(b->mirror, names->pdata[i]))
+            g_string_append_printf(out,
+                    TOPICS "/%s: this directory is not a complete topic, because its partitions are missing or have a "
+                           "gap: write its .data, or remove it\n",
+                    (char *)names->pdata[i]);
+    pthread_mutex_unlock(&b->lock);
+}
+
+void bare_topics_unlist(struct bare_topics *b, const char *topic)
+{
+    pthread_mutex_lock(&b->lock);
+    if (topic)
+        g_hash_table_remove(b->unfinished, topic);
+    else
+        g_hash_table_remove_all(b->unfinished);
+    pthread_mutex_unlock(&b->lock);
+}
+
+struct topic_write {
+    struct bare_topics *bare_topics;
+    char *topic; /* NULL unless the write creates a directory of it */
+};
+
+static void end_write(void *topic_write, enum txn_fate fate)
+{
+    g_autofree struct topic_write *w = topic_write;
+    g_autofree char *topic = w->topic;
+    struct bare_topics *b = w->bare_topics;
+    pthread_mutex_lock(&b->lock);
+    if (topic && fate == TXN_COMMITTED)
+        g_hash_table_add(b->unfinished, g_steal_pointer(&topic));
     b->writes--;
     b->due_us = g_get_monotonic_time() + PATIENCE_US;
     pthread_mutex_unlock(&b->lock);
@@ -111,7 +154,9 @@ void bare_topics_follow_plan(struct bare_topics *b, const struct request *r, str
     bool asks_for_znode = r->raw && !b->kind.polled;
     if (topic && plan->type == PLAN_TXN && !asks_for_znode)
         schedule_warning(b, topic);
-    plan_on_end(plan, end_write, b);
+    bool creates = (r->type == REQ_MKDIR || r->type == REQ_CREATE) && !asks_for_znode;
+    const struct topic_write w = {b, creates ? path_component(r->path, 2) : NULL};
+    plan_on_end(plan, end_write, g_memdup2(&w, sizeof w));
 }
 
 void bare_topics_forget(struct bare_topics *b, const char *topic)
@@ -130,7 +175,8 @@ struct bare_topics *bare_topics_new(struct mirror *mirror, struct journal *error
             .errors = errors,
             .kind = kind,
             .timer = worker_new("bare topics", warn_after_pause, b),
-            .names = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL)};
+            .names = text_set_new(),
+            .unfinished = text_set_new()};
     pthread_mutex_init(&b->lock, NULL);
     sleeper_init(&b->sleeper);
     return b;
@@ -146,5 +192,6 @@ void bare_topics_free(struct bare_topics *b)
     sleeper_destroy(&b->sleeper);
     pthread_mutex_destroy(&b->lock);
     g_hash_table_unref(b->names);
+    g_hash_table_unref(b->unfinished);
     g_free(b);
 }

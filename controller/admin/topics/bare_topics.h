@@ -24,3 +24,8 @@ void bare_topics_follow_plan(struct bare_topics *b, const struct request *r, str
 void bare_topics_forget(struct bare_topics *b, const char *topic);
 /* Logs the pending warnings now, without waiting for a pause in the writes. */
 void bare_topics_warn(struct bare_topics *b);
+
+/* Appends a line of `.state/lost_writes` for each directory that this mount has made, and that is no whole topic. */
+void bare_topics_list(struct bare_topics *b, GString *out);
+/* Leaves the topic out of that list, or all present ones if `topic` is NULL. */
+void bare_topics_unlist(struct bare_topics *b, const char *topic);

@@ -13,12 +13,12 @@ static char *suggest_name(const struct admin *a, const char *topic)
     return nearest ? g_strdup_printf("; did you mean %s?", nearest) : g_strdup("");
 }
 
-void missing_topic_warn(const struct admin *a, const char *topic, const char *what, struct plan *plan)
+void missing_topic_warn(const struct admin *a, const char *topic, struct plan *plan)
 {
     if (lookup_topic_exists(a->mirror, topic))
         return;
     g_autofree char *suggestion = suggest_name(a, topic);
-    plan_warn(plan, "topic %s does not exist, so this %s has no effect%s", topic, what, suggestion);
+    plan_warn(plan, "topic %s does not exist, so this configuration has no effect%s", topic, suggestion);
 }
 
 /* On zk://, waits until the tree has other clients' latest changes. Returns false if it refuses the plan. */
@@ -30,7 +30,7 @@ static bool catch_up(const struct admin *a, struct plan *plan)
     return err == 0;
 }
 
-bool strict_refuse_topic(const struct admin *a, const char *topic, struct plan *plan)
+bool missing_topic_refuse(const struct admin *a, const char *topic, struct plan *plan)
 {
     if (!a->strict || lookup_topic_exists(a->mirror, topic))
         return false;
@@ -44,7 +44,7 @@ bool strict_refuse_topic(const struct admin *a, const char *topic, struct plan *
     return true;
 }
 
-bool strict_refuse_partitions(const struct admin *a, const GArray *entries, int if_no_partition, struct plan *plan)
+bool missing_partitions_refuse(const struct admin *a, const GArray *entries, struct plan *plan)
 {
     if (!a->strict)
         return false;
@@ -53,10 +53,10 @@ bool strict_refuse_partitions(const struct admin *a, const GArray *entries, int 
     g_autoptr(GHashTable) topics = topic_cache_new();
     for (guint i = 0; i < entries->len; i++) {
         const struct reassignment_entry *e = &g_array_index(entries, struct reassignment_entry, i);
-        if (strict_refuse_topic(a, e->topic, plan))
+        if (missing_topic_refuse(a, e->topic, plan))
             return true;
         if (!topic_cache_partition(topics, a->mirror, e->topic, e->partition, NULL)) {
-            plan_refuse(plan, if_no_partition, "topic %s has no partition %d", e->topic, e->partition);
+            plan_refuse(plan, ENOENT, "topic %s has no partition %d", e->topic, e->partition);
             return true;
         }
         if (lookup_topic_is_marked(a->mirror, e->topic)) {

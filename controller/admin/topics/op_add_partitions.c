@@ -23,13 +23,8 @@ static guint count_partitions_after(const struct add_partitions *op)
 static void prepare(const struct admin *a, void *state, struct plan *plan)
 {
     const struct add_partitions *op = state;
-    if (topic_refuse_size(op->assignment, plan))
+    if (topic_refuse_size(op->assignment, plan) || !a->strict)
         return;
-    if (!a->checks_writes) {
-        if (lookup_topic_is_marked(a->mirror, op->topic))
-            plan_warn(plan, "topic %s is being deleted%s", op->topic, topic_deletion_advice(a));
-        return;
-    }
     g_autoptr(TopicAssignment) old = topic_assignment_read(a->mirror, op->topic, NULL);
     g_autoptr(TopicAssignment) now = NULL;
     if (old && topic_assignment_decode(op->assignment, &now, NULL) && now->partitions->len <= old->partitions->len)
@@ -47,7 +42,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         plan_refuse(plan, EBUSY, "topic %s is being deleted%s", op->topic, topic_deletion_advice(a));
     else if (moving)
         plan_refuse(plan, EBUSY, "topic %s is being reassigned", op->topic);
-    else
+    else if (a->as_live) /* A hosted controller warns by itself. */
         topic_warn_of_unregistered(a, op->assignment, old ? old->partitions->len : 0, plan);
 }
 
@@ -160,8 +155,9 @@ static void put_znode(const struct admin *a, void *state, struct plan *plan)
 {
     const struct add_partitions *op = state;
     g_autofree char *path = path_join("/brokers/topics", op->topic);
-    znode_put(plan->txn, path,
-            a->checks_writes ? topic_value_for_controller(a, op->assignment) : bytes_ref(op->assignment), op->seen);
+    write_await(a, "/brokers/topics", op->topic);
+    znode_put(plan->txn, path, a->as_live ? topic_value_for_controller(a, op->assignment) : bytes_ref(op->assignment),
+            op->seen);
 }
 
 Request *partitions_request(const struct admin *a, bool apply)

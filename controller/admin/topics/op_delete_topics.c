@@ -126,7 +126,7 @@ static void review(const struct admin *a, void *state, struct plan *plan)
         review_bind_topic(a, name);
         if (topic_may_have_messages(a, name) && !has_empty_assignment(a->mirror, name))
             usage_add(&u, name);
-        else if (!plan->carried_out) /* check_for_znodes() warns of a topic that does not exist */
+        else if (!plan->carried_out) /* check_for_znodes() refuses a topic that does not exist */
             review_change(a->write->review, "marks %s for deletion%s", name,
                     lookup_topic_exists(a->mirror, name) ? ", which has no partitions" : "");
     }
@@ -178,7 +178,7 @@ static GArray *find_controller_candidates(const struct admin *a)
 static void refuse_if_disabled(const struct admin *a, struct plan *plan)
 {
     int32_t controller = lookup_controller(a->mirror);
-    if (controller >= 0 || !a->strict) {
+    if (controller >= 0) {
         if (forbids_deletion(a, controller))
             plan_refuse(plan, EPERM, "the controller, broker %d, runs with delete.topic.enable=false", controller);
         return;
@@ -194,15 +194,11 @@ static void refuse_if_disabled(const struct admin *a, struct plan *plan)
 static void check_for_znodes(const struct admin *a, void *state, struct plan *plan)
 {
     const struct delete_topics *op = ((struct deletions *)state)->op;
-    if (!a->checks_writes && !a->strict)
-        return;
-    for (size_t i = 0; i < op->n; i++) {
-        if (strict_refuse_topic(a, op->names[i], plan))
+    for (size_t i = 0; i < op->n; i++)
+        if (missing_topic_refuse(a, op->names[i], plan))
             return;
-        if (!lookup_topic_exists(a->mirror, op->names[i]))
-            plan_warn(plan, "topic %s does not exist, so nothing is deleted", op->names[i]);
-    }
-    refuse_if_disabled(a, plan);
+    if (a->strict)
+        refuse_if_disabled(a, plan);
 }
 
 static void put_markers(const struct admin *a, void *state, struct plan *plan)
@@ -213,6 +209,7 @@ static void put_markers(const struct admin *a, void *state, struct plan *plan)
     for (size_t i = 0; i < op->n; i++) {
         g_autofree char *path = path_join("/admin/delete_topics", op->names[i]);
         znode_put(plan->txn, path, bytes_ref(op->marker), NULL);
+        write_await(a, "/admin/delete_topics", op->names[i]);
     }
 }
 
@@ -449,7 +446,7 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
         if (d->state == DUE)
             probe_holders(a, d->topic, probes);
     }
-    if (a->strict && plan->type == PLAN_REFUSE) /* With --wait=strict, one bad topic stops all deletions. */
+    if (plan->type == PLAN_REFUSE) /* One bad topic stops all deletions. */
         return;
     while (due)
         due = send_due(a, all, plan);

@@ -8,19 +8,12 @@
 static void prepare(const struct admin *a, void *state, struct plan *plan)
 {
     const GArray *partitions = state;
-    if (a->checks_writes &&
-            mirror_exists(a->mirror, PREFERRED_ELECTION)) { /* Kafka reads the node only when it is created */
+    if (a->as_live && mirror_exists(a->mirror, PREFERRED_ELECTION)) { /* Kafka reads the node only when it is created */
         plan_refuse(plan, EBUSY, "an election is in progress. To wait for it: cat .state/settled");
         return;
     }
-    if (!admin_reread(a, PREFERRED_ELECTION, plan) || strict_refuse_partitions(a, partitions, ENOENT, plan))
-        return;
-    g_autoptr(GHashTable) topics = topic_cache_new();
-    for (guint i = 0; a->checks_writes && i < partitions->len; i++) {
-        const struct reassignment_entry *e = &g_array_index(partitions, struct reassignment_entry, i);
-        if (!topic_cache_partition(topics, a->mirror, e->topic, e->partition, NULL))
-            plan_warn(plan, "partition %s-%d does not exist", e->topic, e->partition);
-    }
+    if (admin_reread(a, PREFERRED_ELECTION, plan))
+        missing_partitions_refuse(a, partitions, plan);
 }
 
 static void review(const struct admin *a, void *state, struct plan *plan)
@@ -54,6 +47,7 @@ static void put_znode(const struct admin *a, void *state, struct plan *plan)
         const struct reassignment_entry *e = &g_array_index(partitions, struct reassignment_entry, i);
         g_autofree char *name = partition_name(e->topic, e->partition);
         record_name(plan, name);
+        write_await(a, PREFERRED_ELECTION, name);
         reassignment_add(entries, e->topic, e->partition, NULL);
     }
     reassignment_keep_last(entries);

@@ -37,9 +37,12 @@ void callers_begin_edit(struct edit *e)
     struct operation op = callers_describe_edit(e);
     if (op.type == OPERATION_NONE || op.type == OPERATION_OTHER_CHANGE)
         return;
-    if (e->mount->waits || op.mount->is_polled) /* Only then does the history keep new znodes. */
-        e->topic = mount_topic_of(op.mount, op.file.path);
+    e->topic = mount_topic_of(op.mount, op.file.path);
     struct history *h = callers_lock(e->mount);
+    if (op.type != OPERATION_UNLINK)
+        e->request.in_saved_tree = e->handle ? e->handle->in_saved_tree : rules_copies_saved_tree(h, &op);
+    if (e->type == REQ_MKDIR && e->request.context == CONTEXT_COPY)
+        e->request.is_named = rules_names_file(h, &op);
     e->waiting_process = history_find_process(h, &op);
     if (e->waiting_process) {
         history_begin_wait(h, e->waiting_process);
@@ -57,8 +60,21 @@ void callers_count_question(const struct edit *e, int difference)
     callers_unlock(e->mount, NULL);
 }
 
+/* A new request can be gone already: it is done or skipped, or its name was the prefix of a sequential znode. */
+static void note_if_consumed(const struct edit *e)
+{
+    bool has_made_znode = (e->type == REQ_MKDIR || e->type == REQ_CREATE) && e->request.context != CONTEXT_STATE;
+    if (e->err != 0 || !has_made_znode || e->request.dry_run || e->call == CALL_LAST_CLOSE ||
+            mirror_exists(e->mount->mirror, e->path))
+        return;
+    struct operation op = callers_describe_edit(e);
+    rules_note(callers_lock(e->mount), &op, OUTCOME_CONSUMED);
+    callers_unlock(e->mount, &op);
+}
+
 void callers_end_edit(struct edit *e)
 {
+    note_if_consumed(e);
     if (!e->waiting_process)
         return;
     if (e->handle)
@@ -86,16 +102,5 @@ void callers_note_step(const struct edit *e)
         return;
     op.was_skipped = e->may_be_skipped && e->err == 0 && e->plan.type == PLAN_REFUSE;
     rules_note(callers_lock(e->mount), &op, outcome_of(e, &op));
-    callers_unlock(e->mount, &op);
-}
-
-void callers_note_work(const struct edit *e)
-{
-    bool has_made_znode = (e->type == REQ_MKDIR || e->type == REQ_CREATE) && e->request.context != CONTEXT_STATE;
-    if (e->err != 0 || !has_made_znode || mirror_exists(e->mount->mirror, e->result_path))
-        return;
-    struct operation op = callers_describe_edit(e);
-    op.file.path = e->result_path;
-    rules_note(callers_lock(e->mount), &op, OUTCOME_CONSUMED);
     callers_unlock(e->mount, &op);
 }

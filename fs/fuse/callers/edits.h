@@ -12,5 +12,3 @@ void callers_end_edit(struct edit *e);
 /* Call it with 1 when the edit begins to wait at a question, which includes waiting for its turn, and then with -1. */
 void callers_count_question(const struct edit *e, int difference);
 void callers_note_step(const struct edit *e);
-/* With --wait, the cluster has acted on the edit. */
-void callers_note_work(const struct edit *e);

@@ -35,8 +35,8 @@ static const char *const *const program_names[] = {
          * logs the reason (rules_reasons.c). */
         [PROGRAM_REMOVER] = PATTERNS("rm", "rmdir", "unlink"),
         /* `mkdir -p MARKER/x` reports a failure although it has created the marker, which starts the deletion
-         * (rules_reasons.c). */
-        [PROGRAM_MKDIR] = PATTERNS("mkdir"),
+         * (rules_reasons.c). With -m, it opens the marker afterwards, to set its mode (rules_copies.c). */
+        [PROGRAM_MKDIR] = PATTERNS("mkdir", "install"),
         /* cp -p, mv and sed -i try to copy extended attributes, and go on without them. Only the user of one of these
          * programs wants to hear why that fails (ops_xattr.c). */
         [PROGRAM_ATTRIBUTE_SETTER] = PATTERNS("setfattr", "setfacl", "chcon"),
@@ -152,8 +152,16 @@ bool suffix_is_git_output(const char *suffix)
     return g_regex_match_simple("^~[0-9]+$", suffix, 0, 0);
 }
 
+/* The file of a save in two steps, as in `jq ... F > F.new && mv F.new F`. */
+const char *name_temporary_suffix(const char *name)
+{
+    const char *suffix = strrchr(name, '.');
+    bool is_temporary = suffix && suffix != name && (strcmp(suffix, ".new") == 0 || suffix_is_patch_output(suffix));
+    return is_temporary ? suffix : name_backup_suffix(name);
+}
+
 /* GNU patch names its result FILE.oXXXXXX. */
 bool suffix_is_patch_output(const char *suffix)
 {
-    return g_regex_match_simple("^\\.o[[:alnum:]]{6}$", suffix, 0, 0);
+    return g_str_has_prefix(suffix, ".o") && g_regex_match_simple("^\\.o[[:alnum:]]{6}$", suffix, 0, 0);
 }

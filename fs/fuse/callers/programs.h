@@ -55,4 +55,6 @@ bool name_is_staging_file(const char *name);
 /* Returns the suffix, inside `name`, that makes it look like the backup of another file, or NULL. */
 const char *name_backup_suffix(const char *name);
 bool suffix_is_patch_output(const char *suffix);
+/* Returns the suffix that marks the name as that of a backup or a temporary file, or NULL. */
+const char *name_temporary_suffix(const char *name);
 bool suffix_is_git_output(const char *suffix);

@@ -36,6 +36,11 @@ struct ruling rules_judge(struct history *h, struct operation *op);
 /* Adds a finished change to the history. */
 void rules_note(struct history *h, struct operation *op, enum outcome outcome);
 
+/* Returns whether the caller's command line names the file. */
+bool rules_names_file(struct history *h, struct operation *op);
+/* Returns whether the caller writes the file as a part of a whole tree (request.in_saved_tree). */
+bool rules_copies_saved_tree(struct history *h, struct operation *op);
+
 /* Returns what has become of the caller's removal of the file, and REMOVAL_NONE if there was no recent one. */
 enum removal_state rules_removal(struct history *h, struct operation *op);
 

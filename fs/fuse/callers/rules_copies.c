@@ -1,8 +1,10 @@
 /* Programs that copy a tree into the mount. fs/fuse/copy.h describes how they race with the cluster. */
 #include <errno.h>
 #include <fcntl.h>
+#include <string.h>
 #include <sys/stat.h>
 #include "fs/fuse/callers/rule.h"
+#include "fs/tree/path.h"
 
 static bool is_kept(const struct operation *op)
 {
@@ -77,10 +79,42 @@ void rule_extracted_file(struct history *h, struct operation *op, struct ruling 
     }
 }
 
-/* A second creation of the name is a new request, and must not meet the first. */
-static bool is_finishing_copy(struct operation *op)
+/* A directory on the command line may be called like a topic, so for a marker the word `delete_topics` is needed too.
+ */
+bool rules_names_file(struct history *h, struct operation *op)
 {
-    if (operation_is_by(op, PROGRAM_COPIER))
+    if (!g_hash_table_contains(history_command(h, op)->names, path_name(op->file.path)))
+        return false;
+    if (!operation_is_on(op, PATH_MARKER))
+        return true;
+    g_autofree char *parent = path_parent(op->file.path);
+    for (char **argument = operation_fact(op, FACT_ARGUMENTS)->arguments; argument && *argument; argument++)
+        if (strstr(*argument, path_name(parent)))
+            return true;
+    const char *directory = operation_fact(op, FACT_DIRECTORY)->directory;
+    return directory && g_str_has_suffix(directory, parent);
+}
+
+static bool is_by_copier(struct operation *op)
+{
+    char **arguments = operation_is_by(op, PROGRAM_BUSYBOX) ? operation_fact(op, FACT_ARGUMENTS)->arguments : NULL;
+    return operation_is_by(op, PROGRAM_COPIER) ||
+           (arguments && arguments[0] && program_is(arguments[1], PROGRAM_COPIER));
+}
+
+/* Any other program shows that it copies by having the original open. It opens no directory in order to copy it. */
+bool rules_copies_saved_tree(struct history *h, struct operation *op)
+{
+    if (op->mount->is_raw || operation_is_by(op, PROGRAM_SHELL))
+        return false;
+    bool copies = is_by_copier(op) || (!op->file.is_directory && operation_fact(op, FACT_ORIGINAL)->has_original_open);
+    return copies && !rules_names_file(h, op);
+}
+
+/* A second creation of the name is a new request, and must not meet the first. */
+static bool is_finishing_copy(struct history *h, struct operation *op)
+{
+    if (is_by_copier(op) || (operation_is_by(op, PROGRAM_MKDIR) && rules_names_file(h, op)))
         return !operation_may_create(op);
     return operation_syscall(op) == SYSCALL_SET_ATTRIBUTES || operation_syscall(op) == SYSCALL_TOUCH;
 }
@@ -96,8 +130,8 @@ static bool touches_before_creating(struct history *h, struct operation *op, boo
     return p->touches_first;
 }
 
-/* With --wait, a delete marker or a plan is gone before the call that made it returns. But a program that copies files
- * goes on to set the mode and the times. Nobody else finds the name, because the kernel does not cache it. */
+/* A delete marker or a plan is gone before the call that made it returns. But `mkdir -m`, or a program that copies
+ * files, goes on to set the mode and the times. Nobody else finds the name, because the kernel does not cache it. */
 void rule_consumed_znode(struct history *h, struct operation *op, struct ruling *r)
 {
     if (op->file.exists || op->file.type != OPERAND_ZNODE)
@@ -107,7 +141,7 @@ void rule_consumed_znode(struct history *h, struct operation *op, struct ruling 
         made = history_find(h, op, OPERATION_CREATE, op->file.path);
     if (touches_before_creating(h, op, made != NULL))
         return;
-    if (made && made->outcome == OUTCOME_CONSUMED && is_finishing_copy(op))
+    if (made && made->outcome == OUTCOME_CONSUMED && is_finishing_copy(h, op))
         r->type = made->type == OPERATION_MKDIR ? RULING_PRETEND_DIRECTORY : RULING_PRETEND_FILE;
 }
 

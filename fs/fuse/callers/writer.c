@@ -4,6 +4,7 @@
 #include <string.h>
 #include "fs/base/terminal.h"
 #include "fs/fuse/caller.h"
+#include "fs/fuse/callers/callers.h"
 #include "fs/fuse/refusal.h"
 #include "fs/fuse/terminal/notices.h"
 
@@ -51,6 +52,12 @@ void writer_note_open(fuse_req_t req, struct handle *h)
     writer_note_write(req, h);
     if (h->flags & O_TRUNC)
         note_truncation(mount_of(req), h);
+    if (h->inode->type != INODE_VIRTUAL && h->inode->type != INODE_TEMP) {
+        g_autofree char *path = inode_path(mount_of(req)->inodes, h->inode);
+        struct operation op = callers_describe(req, OPERATION_OPEN, (struct operand){.path = path});
+        h->in_saved_tree = rules_copies_saved_tree(callers_lock(mount_of(req)), &op);
+        callers_unlock(mount_of(req), &op);
+    }
     h->process = caller_process_id(req);
     h->user = fuse_req_ctx(req)->uid;
     if (mount_of(req)->policy->holds_writes)

@@ -232,11 +232,17 @@ static struct path_traits describe(void *ctx, const char *path)
     return (struct path_traits){.flags = flags, .format = format(ctx, path)};
 }
 
+static char *why_needed(const char *path, bool is_data)
+{
+    return g_strdup("it cannot be empty");
+}
+
 struct policy kernel_policy(struct kernel *k)
 {
     return (struct policy){.ctx = k,
             .describe = describe,
             .may_write = may_write,
+            .why_needed = why_needed,
             .check_lines = check_lines,
             .plan = plan,
             .ask = ask};

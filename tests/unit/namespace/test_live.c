@@ -50,7 +50,7 @@ static int setup_live(void **state)
     setup(state);
     for (size_t i = 0; i < G_N_ELEMENTS(more); i++)
         node(more[i], NULL, 0, 0);
-    actions.admin.checks_writes = actions.admin.guard = actions.admin.readers->config.source.kind.live = true;
+    actions.admin.as_live = actions.admin.guard = actions.admin.readers->config.source.kind.live = true;
     actions.admin.brokers.describe = describe_broker;
     actions.admin.brokers.validate = validate;
     all_files(NULL, NULL, 0);

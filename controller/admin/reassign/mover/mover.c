@@ -136,16 +136,6 @@ struct move_limits mover_limits(struct mover *m)
     return limits;
 }
 
-bool mover_is_pacing(struct mover *m)
-{
-    if (!m)
-        return false;
-    pthread_mutex_lock(&m->lock);
-    bool is_pacing = m->state.limits.max_moves > 0 || m->state.pacer.is_active;
-    pthread_mutex_unlock(&m->lock);
-    return is_pacing;
-}
-
 bool mover_owns(struct mover *m, const char *topic, int32_t partition, const struct broker_ids *target)
 {
     if (!m)

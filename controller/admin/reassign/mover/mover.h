@@ -51,8 +51,6 @@ GArray *mover_still_running(struct mover *m, char **ret_why);
 /* ---- any thread; `m` may be NULL ---- */
 
 struct move_limits mover_limits(struct mover *m);
-/* Returns whether max_moves is set, or a plan that had to queue moves is still being carried out. */
-bool mover_is_pacing(struct mover *m);
 /* Returns whether this mount has started this move, or taken it over. Returns true if `m` is NULL. */
 bool mover_owns(struct mover *m, const char *topic, int32_t partition, const struct broker_ids *target);
 /* Returns the queued moves (struct reassignment_entry), which no assignment shows yet. After mover_stop(), these are

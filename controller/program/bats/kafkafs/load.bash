@@ -1,12 +1,11 @@
 # shellcheck shell=bash
 # Throwaway kafkafs clusters for bats tests: `bats_load_library kafkafs`. See bats.md in kafkafs's documentation.
 
-# kafkafs_start [--wait[=strict]] [--brokers=N | --clone=SOURCE [--with-offsets]] [KEY=VALUE...] [-- OPTION...]
+# kafkafs_start [--wait=none] [--brokers=N | --clone=SOURCE [--with-offsets]] [KEY=VALUE...] [-- OPTION...]
 #
 # Mounts a new cluster and returns when it has settled. Each KEY=VALUE is a setting of every broker, and each OPTION is
 # passed to kafkafs. Exports KAFKAFS_MOUNT, KAFKAFS_CLUSTER (the directory with the log dirs) and KAFKAFS_BOOTSTRAP.
-# With --wait, each change through the mount returns when the cluster has carried it out. With --wait=strict, a request
-# that the cluster would drop also fails.
+# Each change through the mount returns when the cluster has carried it out, or with --wait=none when it is stored.
 kafkafs_start() {
     local brokers=3 source='' cloning=() mounting=() settings=() status=0 dir id file
     while [ $# -gt 0 ] && [ "$1" != -- ]; do
@@ -16,7 +15,7 @@ kafkafs_start() {
             source=${1#*=}
         elif [ "$1" = --with-offsets ]; then
             cloning+=("$1")
-        elif [ "$1" = --wait ] || [ "$1" = --wait=strict ]; then
+        elif [[ $1 =~ ^--wait(=strict|=none)?$ ]]; then
             mounting+=("$1")
         elif [[ $1 == [!-]*=* ]]; then
             settings+=("$1")
@@ -105,7 +104,7 @@ _kafkafs_print_file() {
 }
 
 # kafkafs_stop: for teardown. Prints the errors and the problems of every cluster that this shell has started, unmounts
-# it, and waits for its daemon. Fails if a daemon has died or hangs.
+# it, and waits for its daemon. Fails if a write was lost, or a daemon has died or hangs.
 kafkafs_stop() {
     local dir status=0
     for dir in "${_KAFKAFS_STARTED[@]}"; do
@@ -117,11 +116,16 @@ kafkafs_stop() {
 
 # _kafkafs_stop LOCK MOUNT: the daemon holds the lock until it ends, and keeps its pid in it.
 _kafkafs_stop() {
-    local lock=$1 mount=$2 status=0
+    local lock=$1 mount=$2 lost status=0
     if findmnt --mountpoint "$mount" >/dev/null; then # the test may have unmounted it
         kafkafs_errors "$mount" || status=1
-        # The table only explains a failure, so it must not cause one. Older releases of kafkafs do not have it.
+        # The table only explains a failure, so it must not cause one.
         _kafkafs_print_file "$mount/.state/tables/problems" || true
+        lost=$(_kafkafs_print_file "$mount/.state/lost_writes") || status=1
+        if [ -n "$lost" ]; then
+            printf '%s\n' "$lost"
+            status=1
+        fi
         _kafkafs_unmount "$mount" || status=1
     fi
     # Unlike the unmount, the signal also ends a daemon whose mount is still in use.
