@@ -51,6 +51,7 @@ struct mount {
     struct timespec started;
     struct fuse_session *session;
     bool mounted;
+    dev_t device;
     atomic_bool serving;                /* the kernel has said hello */
     bool kernel_opens_directories;      /* ops_dir.c */
     _Atomic uint64_t epoch, cached_ino; /* snapshot.h */

@@ -5,9 +5,11 @@
 #include <glib.h>
 #include <signal.h>
 #include <stdbool.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/mount.h>
 #include <sys/prctl.h>
+#include <sys/sysmacros.h>
 #include <sys/wait.h>
 #include <unistd.h>
 #include "fs/base/descriptors.h"
@@ -21,53 +23,55 @@
 static pid_t guardian;
 static int to_guardian = -1; /* a pipe; carries one line: minor number, blank, mount point */
 
-static bool abort_by_control(const char *minor)
+/* The mount that the daemon has named. Its device number passes to another mount when it ends, so the guardian opens
+ * the connection's control file at once. That descriptor never affects another connection. */
+struct guarded {
+    char line[PATH_MAX + 32], *mountpoint;
+    dev_t device;
+    int abort_fd; /* -1 if /sys/fs/fuse/connections is not mounted */
+};
+
+/* Returns false if the daemon has ended without a mount. */
+static bool receive_mount(int from_daemon, struct guarded *g)
 {
-    g_autofree char *path = g_strdup_printf("/sys/fs/fuse/connections/%s/abort", minor);
-    int fd = open(path, O_WRONLY | O_CLOEXEC);
-    bool done = fd >= 0 && write(fd, "1", 1) == 1;
-    if (fd >= 0)
-        close(fd);
-    return done;
+    if (read(from_daemon, g->line, sizeof g->line - 1) <= 0)
+        return false;
+    g->device = makedev(0, strtoul(g->line, &g->mountpoint, 10));
+    g->mountpoint++;
+    g_autofree char *path = g_strdup_printf("/sys/fs/fuse/connections/%u/abort", minor(g->device));
+    g->abort_fd = open(path, O_WRONLY | O_CLOEXEC);
+    return true;
 }
 
 /* For a machine where /sys/fs/fuse/connections is not mounted. The open descriptor keeps the mount busy, so that it is
  * aborted but not unmounted. */
-static void abort_by_force(const char *mountpoint)
+static void abort_by_force(const struct guarded *g)
 {
-    int fd = open(mountpoint, O_PATH | O_CLOEXEC);
+    g_autofree char *minor = mounted_minor(g->mountpoint);
+    int fd = minor && mountpoint_device(g->mountpoint) == g->device ? open(g->mountpoint, O_PATH | O_CLOEXEC) : -1;
     if (fd < 0)
         return;
-    (void)umount2(mountpoint, MNT_FORCE | UMOUNT_NOFOLLOW);
+    (void)umount2(g->mountpoint, MNT_FORCE | UMOUNT_NOFOLLOW);
     close(fd);
 }
 
 /* fusermount3 unmounts only if it cannot open the root, which the kernel often can without the daemon. It gets the
  * first turn, because two unmounts at once could remove a mount below. */
-static void unmount(const char *minor, const char *mountpoint)
+static void unmount(const struct guarded *g)
 {
+    g_autofree char *place = mountpoint_locate(g->device, g->mountpoint), *why = NULL;
     g_usleep(FUSERMOUNT_MS * 1000L);
-    g_autofree char *now = mounted_minor(mountpoint), *why = NULL;
-    if (g_strcmp0(now, minor) == 0)
-        (void)mountpoint_detach_dead(mountpoint, &why);
+    if (place && mountpoint_device(place) == g->device)
+        (void)mountpoint_detach_dead(place, &why);
 }
 
-static void clean_up(const struct process_watch *daemon, int from_daemon, bool unmounts)
+static void clean_up(const struct process_watch *daemon, const struct guarded *g, bool unmounts)
 {
-    char line[PATH_MAX + 32];
     bool stuck = !process_watch_wait(daemon, GRACE_MS);
-    ssize_t n = stuck || unmounts ? read(from_daemon, line, sizeof line - 1) : 0;
-    if (n <= 0)
-        return; /* or it never mounted */
-    line[n] = '\0';
-    char *blank = strchr(line, ' ');
-    if (!blank)
-        return;
-    *blank = '\0';
-    if (stuck && !abort_by_control(line))
-        abort_by_force(blank + 1);
+    if (stuck && write(g->abort_fd, "1", 1) != 1)
+        abort_by_force(g);
     if (unmounts)
-        unmount(line, blank + 1);
+        unmount(g);
 }
 
 static void keep_nothing_open(int except)
@@ -90,11 +94,14 @@ static void guard(pid_t daemon_pid, int from_daemon, const sigset_t *death, bool
     struct process_watch daemon;
     if (process_watch_open(daemon_pid, &daemon) < 0 || prctl(PR_SET_PDEATHSIG, SIGTERM) < 0)
         _exit(1);
+    struct guarded mount = {0};
+    if (!receive_mount(3, &mount))
+        _exit(0);
     /* Anybody may send this signal. The one that counts comes from the kernel, with the daemon's pid. A daemon with a
      * stuck thread stays our parent. */
     while (getppid() == daemon_pid && (sigwaitinfo(death, &info) < 0 || info.si_pid != daemon_pid))
         ;
-    clean_up(&daemon, 3, unmounts);
+    clean_up(&daemon, &mount, unmounts);
     _exit(0);
 }
 

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/fuse.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -10,12 +11,12 @@
 #include <sys/wait.h>
 #include <unistd.h>
 #include "fs/base/log.h"
-#include "fs/base/procfs.h"
 #include "fs/fuse/callers/callers.h"
 #include "fs/fuse/callers/temporary.h"
 #include "fs/fuse/edit.h"
 #include "fs/fuse/first_read.h"
 #include "fs/fuse/gate.h"
+#include "fs/fuse/guardian.h"
 #include "fs/fuse/mountpoint.h"
 #include "fs/fuse/notify.h"
 #include "fs/fuse/pending.h"
@@ -246,6 +247,7 @@ int mount_open(const struct mount_config *config, struct mount **ret, char **ret
         return -EIO;
     }
     m->mounted = true;
+    m->device = mountpoint_device(config->mountpoint);
     *ret = m;
     return 0;
 }
@@ -268,12 +270,24 @@ int mount_open_local(const struct mount_config *config, struct mount **ret, int 
     return rc;
 }
 
-static void unmount_session(struct fuse_session *session, const char *mountpoint)
+/* Ends the connection, and detaches this mount only. libfuse would detach whatever is now at the first mount point. The
+ * device number counts only while the connection exists, because the next mount reuses it. */
+static void unmount_session(struct fuse_session *session, dev_t device, const char *mountpoint)
 {
-    fuse_session_unmount(session);
-    /* For root, libfuse 3.17 leaves the work to umount(8), which fails without /proc. */
-    if (geteuid() == 0 && !procfs_is_mounted())
-        mountpoint_detach_if_disconnected(mountpoint);
+    g_autofree char *place = mountpoint_locate(device, mountpoint);
+    struct pollfd connection = {.fd = fuse_session_fd(session)};
+    bool is_connected = poll(&connection, 1, 0) == 0;
+    /* A broken pipe replaces the connection. libfuse takes its POLLERR to mean that nothing is left to unmount. */
+    int fds[2];
+    if (pipe2(fds, O_CLOEXEC) == 0) {
+        bool is_replaced = dup3(fds[1], connection.fd, O_CLOEXEC) >= 0;
+        close(fds[0]);
+        close(fds[1]);
+        if (is_replaced)
+            fuse_session_unmount(session);
+    }
+    if (is_connected && place)
+        (void)mountpoint_detach(place);
 }
 
 static bool try_to_mount(const char *mountpoint)
@@ -283,7 +297,7 @@ static bool try_to_mount(const char *mountpoint)
     struct fuse_session *session = fuse_session_new(&args, &none, sizeof none, NULL);
     if (!session || fuse_session_mount(session, mountpoint) != 0)
         return false;
-    unmount_session(session, mountpoint);
+    unmount_session(session, mountpoint_device(mountpoint), mountpoint);
     return true;
 }
 
@@ -352,8 +366,9 @@ static void finish(struct mount *m)
     journal_observe(m->events, NULL, NULL);
     journal_observe(m->errors, NULL, NULL);
     if (m->mounted)
-        unmount_session(m->session, m->config.mountpoint);
+        unmount_session(m->session, m->device, m->config.mountpoint);
     m->mounted = false;
+    guardian_end(); /* It could take the next mount for this one, if this process is killed while it shuts down. */
 }
 
 /* This is fuse_session_loop(), except that it notes for whom each request is handled. */
@@ -439,7 +454,7 @@ void mount_close(struct mount *m)
     if (!m)
         return;
     if (m->mounted)
-        unmount_session(m->session, m->config.mountpoint);
+        unmount_session(m->session, m->device, m->config.mountpoint);
     fuse_session_destroy(m->session);
     mount_free(m);
 }

@@ -183,7 +183,7 @@ char *mountpoint_explain_failure(const char *mountpoint, const char *said)
     return g_strdup_printf("%s (a container needs --cap-add SYS_ADMIN; " WITHOUT_FUSE ")", said);
 }
 
-static int detach(const char *mountpoint)
+int mountpoint_detach(const char *mountpoint)
 {
     if (umount2(mountpoint, MNT_DETACH | UMOUNT_NOFOLLOW) == 0)
         return 0;
@@ -210,17 +210,30 @@ int mountpoint_detach_dead(const char *mountpoint, char **ret_why)
         if (err != ENOTCONN && err != ECONNABORTED)
             return explain(-EBUSY, ret_why, "%s: kafkafs is already mounted there; to use that mount: cd %s",
                     mountpoint, word);
-        int rc = detach(mountpoint);
+        int rc = mountpoint_detach(mountpoint);
         if (rc < 0)
             return explain(rc, ret_why, "%s: cannot detach the dead mount: %s", mountpoint, strerror(-rc));
     }
 }
 
-void mountpoint_detach_if_disconnected(const char *mountpoint)
+dev_t mountpoint_device(const char *path)
 {
-    int err = probe(mountpoint);
-    if (err == ENOTCONN || err == ECONNABORTED)
-        (void)detach(mountpoint);
+    struct statx st;
+    int rc = statx(AT_FDCWD, path, AT_SYMLINK_NOFOLLOW | AT_NO_AUTOMOUNT | AT_STATX_DONT_SYNC, 0, &st);
+    return rc < 0 ? 0 : makedev(st.stx_dev_major, st.stx_dev_minor);
+}
+
+char *mountpoint_locate(dev_t device, const char *first_place)
+{
+    if (device != 0 && mountpoint_device(first_place) == device)
+        return g_strdup(first_place);
+    g_autoptr(GPtrArray) mounts = mounts_list();
+    for (guint i = 0; i < mounts->len; i++) {
+        struct mount_line *l = mounts->pdata[i];
+        if (makedev(0, strtoul(l->minor, NULL, 10)) == device && mountpoint_device(l->mountpoint) == device)
+            return g_steal_pointer(&l->mountpoint);
+    }
+    return NULL;
 }
 
 static int check_directory(const char *mountpoint, char **ret_why)

@@ -15,8 +15,13 @@ char *mountpoint_resolve(const char *path);
 int mountpoint_prepare(const char *mountpoint, char **ret_why);
 /* Only the first part of that. */
 int mountpoint_detach_dead(const char *mountpoint, char **ret_why);
-/* Detaches a FUSE mount whose daemon has closed its connection. It needs no mount table, and reports no failure. */
-void mountpoint_detach_if_disconnected(const char *mountpoint);
+/* Detaches whatever is mounted on top of `mountpoint`. Returns 0 or -errno. */
+int mountpoint_detach(const char *mountpoint);
+/* Returns the device number of the filesystem at `path`, or 0. It sends no request to a FUSE daemon. */
+dev_t mountpoint_device(const char *path);
+/* Returns a path that leads to the mount of this device: `first_place`, or where the mount was moved to. It is NULL if
+ * the mount is detached or covered. The caller frees it. */
+char *mountpoint_locate(dev_t device, const char *first_place);
 
 /* A line of /proc/self/mountinfo (proc(5)), unescaped. */
 struct mount_line {

@@ -48,12 +48,12 @@ static int teardown(void **state)
     return 0;
 }
 
-/* Mounts, in the daemon; the mount lives as long as the descriptor. False: it cannot be done here. */
-static bool mount_here(void)
+/* Returns the connection of a new mount, or -1 if this process cannot mount. */
+static int mount_here(void)
 {
     int fd = open("/dev/fuse", O_RDWR | O_CLOEXEC);
     g_autofree char *options = g_strdup_printf("fd=%d,rootmode=40000,user_id=0,group_id=0", fd);
-    return fd >= 0 && mount("source", dir, "fuse.kafkafs", MS_NOSUID | MS_NODEV, options) == 0;
+    return fd >= 0 && mount("source", dir, "fuse.kafkafs", MS_NOSUID | MS_NODEV, options) == 0 ? fd : -1;
 }
 
 static void *wait_for_ever(void *unused)
@@ -125,7 +125,7 @@ static void live_until_stuck(int report)
 {
     pthread_t other;
     int rc = guardian_begin(false);
-    if (rc == 0 && !mount_here())
+    if (rc == 0 && mount_here() < 0)
         rc = 1; /* not to be tested here */
     else if (rc == 0)
         rc = guardian_watch(dir);
@@ -174,6 +174,28 @@ static void expect_release(void (*live)(int report))
 static void test_stuck(void **state)
 {
     expect_release(live_until_stuck);
+}
+
+/* A forced unmount would abort the connection of the other mount. */
+static void test_stuck_after_a_lazy_unmount(void **state)
+{
+    pid_t daemon = start_daemon(live_until_stuck);
+    int rc = heard();
+    if (rc == 1) {
+        end_daemon(daemon);
+        skip_because("cannot mount FUSE: needs root and /dev/fuse");
+    }
+    assert_int_equal(rc, 0);
+    int guardian = pidfd_open(child_of(daemon), 0), busy = open(dir, O_PATH | O_CLOEXEC);
+    assert_int_equal(umount2(dir, MNT_DETACH), 0);
+    struct pollfd other = {.fd = mount_here()};
+    assert_true(other.fd >= 0);
+    kill(daemon, SIGUSR1);
+    expect_end(guardian);
+    assert_int_equal(poll(&other, 1, 0), 0);
+    end_daemon(daemon);
+    close(other.fd);
+    close(busy);
 }
 
 static void test_stuck_on_an_old_kernel(void **state)
@@ -251,7 +273,7 @@ static void live_without_guardian(int report)
     siginfo_t info;
     int rc = guardian_begin(false);
     g_autofree char *children = g_strdup_printf("/proc/%d/task/%d/children", getpid(), getpid()), *text = NULL;
-    if (rc == 0 && !mount_here())
+    if (rc == 0 && mount_here() < 0)
         rc = 1;
     else if (rc == 0 && g_file_get_contents(children, &text, NULL, NULL) && kill(atoi(text), SIGKILL) == 0 &&
              waitid(P_ALL, 0, &info, WEXITED | WNOWAIT) == 0)
@@ -309,6 +331,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
             TEST(test_stuck),
+            TEST(test_stuck_after_a_lazy_unmount),
             TEST(test_stuck_on_an_old_kernel),
             TEST(test_orderly_end),
             TEST(test_keeps_nothing_open),
