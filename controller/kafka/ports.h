@@ -124,8 +124,9 @@ struct source_port {
     const char *label;          /* what people call the cluster; may be NULL */
     char *(*status)(void *ctx); /* the line of `.state/source`, to be freed */
     struct source_health (*health)(void *ctx);
-    int (*probe_store)(void *ctx, char **ret_why);                    /* store_probe(); may be NULL */
-    int (*copy_store)(void *ctx, struct bytes **ret, char **ret_why); /* store_copy() */
-    bool incomplete;                                                  /* a part of it could not be read */
+    int (*probe_store)(void *ctx, char **ret_why); /* store_probe(); may be NULL */
+    int (*inspect_store)(
+            void *ctx, void (*fault)(void *arg, const char *where, const char *what), void *arg, char **ret_why);
+    bool incomplete; /* a part of it could not be read */
     struct cluster_kind kind;
 };

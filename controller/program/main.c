@@ -8,6 +8,7 @@
 #include "controller/program/check.h"
 #include "controller/program/clone.h"
 #include "controller/program/daemon.h"
+#include "controller/program/dump.h"
 #include "controller/program/find_source.h"
 #include "controller/program/options.h"
 #include "controller/program/repository.h"
@@ -70,7 +71,7 @@ static int work_offline(const struct options *o)
     g_autofree char *why = NULL;
     int rc = find_source(o, &s, &why);
     if (rc == 0)
-        rc = o->command == COMMAND_DUMP ? source_dump(&s, &why) : source_load(&s, &why);
+        rc = o->command == COMMAND_DUMP ? dump_source(&s, &why) : source_load(&s, &why);
     if (rc < 0)
         daemon_fail(why ? why : strerror(-rc));
     source_clear(&s);

@@ -6,4 +6,4 @@ cluster_dep = declare_dependency(link_with: libcluster, dependencies: [namespace
 program_sources = files('main.c', 'app.c', 'ask_roles.c', 'ask_survey.c', 'asked.c', 'cat.c', 'check.c', 'clone.c',
     'clone_groups.c', 'clone_offsets.c', 'daemon.c', 'find_source.c', 'help.c', 'log_dirs.c', 'mount_options.c',
     'options.c', 'run.c', 'run_child.c', 'run_moves.c', 'run_namespace.c', 'run_place.c', 'run_report.c', 'run_saved.c',
-    'run_undo.c', 'repository.c', 'status.c', 'mounted.c', 'mounted_file.c')
+    'run_undo.c', 'repository.c', 'status.c', 'mounted.c', 'mounted_file.c', 'dump.c')

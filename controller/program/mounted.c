@@ -90,9 +90,8 @@ struct mounted mounted_by_directory(const char *directory, int64_t patience_ms)
         bool is_idle = !has_lock && !mount->is_read_only && store_is_idle(metadata);
         g_auto(Mounted) m = ask_for_directory(
                 g_steal_pointer(&mounts->pdata[i]), directory, is_idle ? IDLE_PATIENCE_MS : patience_ms);
-        /* If the daemon has not said which directory it serves, accept its mount as long as the store is in use. An
-         * older daemon (-ENOENT) takes no lock, so its mount must also have the directory's name. */
-        bool is_likely = m.err != 0 && !is_idle && (has_name || m.err != -ENOENT);
+        /* If the daemon has not said which directory it serves, accept its mount as long as the store is in use. */
+        bool is_likely = m.err != 0 && m.err != -ENOENT && !is_idle;
         bool is_better = !best.mount || best.err == -ENOTCONN;
         if (m.directory || (is_better && (is_likely || m.err == -ENOTCONN))) {
             const struct mounted worse = best;

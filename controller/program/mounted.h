@@ -15,8 +15,8 @@ enum { MOUNTED_PATIENCE_MS = 5000 };
 
 struct mounted {
     struct mount_line *mount; /* NULL if there is none */
-    /* 0 if the daemon has said which directory it serves. Otherwise it is -ENOENT for an older daemon or another kind
-     * of source, -ENOTCONN for a dead daemon, or another error of mounted_file_read(). */
+    /* 0 if the daemon has said which directory it serves. Otherwise it is -ENOENT for another kind of source, -ENOTCONN
+     * for a dead daemon, or another error of mounted_file_read(). */
     int err;
     char *directory; /* the cluster directory's current path; NULL if it is unknown or unreachable */
     bool is_named;   /* The user gave the mount point as SOURCE. */

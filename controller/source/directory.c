@@ -65,27 +65,25 @@ static char *store_dir(const struct source *s)
     return g_build_filename(s->name, "metadata", NULL);
 }
 
-/* Returns whether another try is worthwhile after `rc`, because the store has become free, or because its daemon has
- * given a copy. `ret_copy` is NULL if a copy is of no use. Otherwise `*why` says where the store is mounted. */
-static bool may_try_again(const struct source *s, int rc, int *ret_copy, char **why)
+/* Returns whether another try is worthwhile after `rc`, because the store has become free. Otherwise `*why` says where
+ * the store is mounted. It advises no unmount, because the mount may have the only copy of a store that has failed. */
+static bool may_try_again(const struct source *s, int rc, char **why)
 {
     if (rc != -EBUSY)
         return false;
     g_autofree char *metadata = store_dir(s);
     pid_t holder = store_holder(metadata);
-    g_autofree char *mountpoint = s->options.find_mount(s->name, ret_copy);
-    bool has_ended = !(ret_copy && *ret_copy >= 0) && predecessor_ends(holder, mountpoint != NULL);
+    g_autofree char *mountpoint = s->options.find_mount(s->name);
+    bool has_ended = predecessor_ends(holder, mountpoint != NULL);
     if (!has_ended && !mountpoint)
-        mountpoint = s->options.find_mount(s->name, ret_copy);
-    bool is_readable = has_ended || (ret_copy && *ret_copy >= 0);
-    if (is_readable || mountpoint)
+        mountpoint = s->options.find_mount(s->name);
+    if (has_ended || mountpoint)
         g_clear_pointer(why, g_free);
-    g_autofree char *word = mountpoint && !is_readable ? text_shell_word(mountpoint) : NULL;
+    g_autofree char *word = mountpoint && !has_ended ? text_shell_word(mountpoint) : NULL;
     if (word)
-        *why = g_strdup_printf(
-                "%s is already mounted at %s, by process %d: run `umount %s` first, or use that mount: cd %s", s->name,
-                mountpoint, (int)holder, word, word);
-    return is_readable;
+        *why = g_strdup_printf("%s is already mounted at %s, by process %d: to use that mount, cd %s", s->name,
+                mountpoint, (int)holder, word);
+    return has_ended;
 }
 
 static int open_store(
@@ -93,8 +91,12 @@ static int open_store(
 {
     g_autofree char *metadata = store_dir(s);
     bool create = s->kind.writable, read_only = !s->kind.writable;
+    /* The store's lock does not keep a second daemon out after `metadata` was removed or replaced. */
+    g_autofree char *other = create && store_is_idle(metadata) ? s->options.find_mount(s->name) : NULL;
+    if (other)
+        return explain(-EBUSY, ret_why, "%s is already mounted at %s", s->name, other);
     int rc = store_open_lmdb(metadata, create, read_only, config, &s->store, ret_why);
-    if (may_try_again(s, rc, NULL, ret_why))
+    if (may_try_again(s, rc, ret_why))
         rc = store_open_lmdb(metadata, create, read_only, config, &s->store, ret_why);
     return rc;
 }
@@ -138,35 +140,33 @@ static char *status(const struct source *s)
     return g_strdup("directory");
 }
 
+/* A mount comes before the files, which may be lost, or may have been replaced by another store. */
 static int read_store(const struct source *s, const struct source_reader *reader, char **ret_why)
 {
-    g_autofree char *metadata = store_dir(s);
-    int copy = -1, faults = store_check(metadata, reader->fault, reader->fault_arg, ret_why);
-    if (may_try_again(s, faults, &copy, ret_why))
-        faults = copy < 0 ? store_check(metadata, reader->fault, reader->fault_arg, ret_why)
-                          : store_check_file(copy, metadata, reader->fault, reader->fault_arg, ret_why);
-    int rc = faults;
-    if (faults >= 0)
-        rc = copy < 0 ? store_salvage(metadata, reader->visit, reader->arg, ret_why)
-                      : store_salvage_file(copy, metadata, reader->visit, reader->arg, ret_why);
-    if (copy >= 0)
-        close(copy);
+    int rc = s->options.read_mount(s->name, reader->visit, reader->arg, ret_why);
     if (reader->is_mounted)
-        *reader->is_mounted = copy >= 0;
+        *reader->is_mounted = rc == 0;
+    if (rc != -ENOTCONN)
+        return rc;
+    g_autofree char *metadata = store_dir(s);
+    int faults = store_check(metadata, reader->fault, reader->fault_arg, ret_why);
+    if (may_try_again(s, faults, ret_why))
+        faults = store_check(metadata, reader->fault, reader->fault_arg, ret_why);
+    rc = faults < 0 ? faults : store_salvage(metadata, reader->visit, reader->arg, ret_why);
     if (rc != -EUCLEAN || faults <= 0)
         return rc;
     g_clear_pointer(ret_why, g_free); /* the faults say it better */
     return 0;
 }
 
-static int dump(const struct source *s, char **ret_why)
+static int dump(const struct source *s, const struct source_reader *reader, char **ret_why)
 {
     g_autofree char *metadata = store_dir(s);
-    int copy = -1, rc = store_dump(metadata, stdout, ret_why);
-    if (may_try_again(s, rc, &copy, ret_why))
-        rc = store_dump_file(copy, metadata, stdout, ret_why);
-    if (copy >= 0)
-        close(copy);
+    int rc = s->options.read_mount(s->name, reader->visit, reader->arg, ret_why);
+    if (rc == -ENOTCONN)
+        rc = store_salvage(metadata, reader->visit, reader->arg, ret_why);
+    if (may_try_again(s, rc, ret_why))
+        rc = store_salvage(metadata, reader->visit, reader->arg, ret_why);
     if (rc == 0)
         adopted_say(metadata);
     return rc;

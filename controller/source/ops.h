@@ -26,6 +26,7 @@ struct source_ops {
     void (*connection)(void *state, enum store_state now, const char *why);
     void (*stop)(void *state); /* ends its threads, before the store is closed */
     void (*free)(void *state);
-    int (*dump)(const struct source *s, char **ret_why); /* default: print what `read` visits; it gets no `fault` */
+    /* Visits the whole tree, with all chroots. The default is `read`. Neither gets a `fault` for a dump. */
+    int (*dump)(const struct source *s, const struct source_reader *reader, char **ret_why);
     int (*load)(const struct source *s, char **ret_why);
 };

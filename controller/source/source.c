@@ -1,6 +1,7 @@
 #include "controller/source/source.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include "controller/client/client.h"
 #include "controller/source/bootstrap.h"
 #include "controller/source/chroot.h"
@@ -8,7 +9,6 @@
 #include "controller/source/ensemble.h"
 #include "controller/source/observed.h"
 #include "fs/base/explain.h"
-#include "fs/store/tree_text.h"
 
 /* Probed in this order. The last one takes any name. */
 static const struct source_ops *const sources[] = {
@@ -139,10 +139,10 @@ static int probe_store(void *source, char **ret_why)
     return store_probe(s->store, ret_why);
 }
 
-static int copy_store(void *source, struct bytes **ret, char **ret_why)
+static int inspect_store(void *source, store_fault *fault, void *arg, char **ret_why)
 {
     const struct source *s = source;
-    return store_copy(s->store, ret, ret_why);
+    return store_inspect(s->store, fault, arg, ret_why);
 }
 
 struct source_port source_port(struct source *s, const char *label)
@@ -152,7 +152,7 @@ struct source_port source_port(struct source *s, const char *label)
             .status = status,
             .health = health,
             .probe_store = probe_store,
-            .copy_store = copy_store,
+            .inspect_store = inspect_store,
             .incomplete = atomic_load(&s->incomplete),
             .kind = s->kind};
 }
@@ -210,20 +210,11 @@ int source_read(const struct source *s, const struct source_reader *reader, char
     return read_tree(s, reader, true, ret_why);
 }
 
-int source_dump(const struct source *s, char **ret_why)
+int source_dump(const struct source *s, node_visitor *visit, void *arg, char **ret_why)
 {
-    if (s->ops->dump && !s->options.chroot)
-        return s->ops->dump(s, ret_why);
-    struct tree_text *text = tree_text_new();
-    int rc = read_tree(s, &(struct source_reader){.visit = tree_text_add, .arg = text}, false, ret_why);
-    int written = rc == 0 || rc == -EUCLEAN ? tree_text_print(text, stdout) : 0;
-    if (written < 0) {
-        g_free(*ret_why);
-        *ret_why = g_strdup("cannot write the dump");
-        rc = written;
-    }
-    tree_text_free(text);
-    return rc;
+    const struct source_reader reader = {.visit = visit, .arg = arg};
+    return s->ops->dump && !s->options.chroot ? s->ops->dump(s, &reader, ret_why)
+                                              : read_tree(s, &reader, false, ret_why);
 }
 
 int source_load(const struct source *s, char **ret_why)

@@ -32,9 +32,10 @@ struct source_options {
     const char *zk_tls_file, *zk_auth_file, *command_config, *listener, *token_command, *cluster_id;
     const struct detour *detour;
     int64_t refresh_ms; /* -1: not given */
-    /* Returns the mount point of a cluster directory, to be freed, or NULL. Unless `ret_copy` is NULL, it is set to a
-     * descriptor with the result of that daemon's store_copy(), if the daemon gives one. */
-    char *(*find_mount)(const char *directory, int *ret_copy);
+    /* Returns the mount point of a cluster directory, to be freed, or NULL. */
+    char *(*find_mount)(const char *directory);
+    /* Visits the tree that the daemon of a cluster directory has in memory. Returns -ENOTCONN if there is none. */
+    int (*read_mount)(const char *directory, node_visitor *visit, void *arg, char **ret_why);
 };
 
 struct source_mount {
@@ -96,6 +97,7 @@ struct source_reader {
 /* Visits all that can be read of the cluster. -EUCLEAN: something is missing, and no fault says so. -ENOENT: the tree
  * holds no cluster, or several. */
 int source_read(const struct source *s, const struct source_reader *reader, char **ret_why);
-/* `--dump` on stdout; `--load` from stdin. */
-int source_dump(const struct source *s, char **ret_why);
+/* Visits what `--dump` prints. It needs no cluster, and returns -EUCLEAN if something is missing. */
+int source_dump(const struct source *s, node_visitor *visit, void *arg, char **ret_why);
+/* `--load` from stdin. */
 int source_load(const struct source *s, char **ret_why);

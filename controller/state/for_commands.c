@@ -7,6 +7,7 @@
 #include "controller/state/files.h"
 #include "controller/state/hosted_survey.h"
 #include "fs/base/relocation.h"
+#include "fs/store/tree_text.h"
 
 char *directory_identity(const struct stat *st)
 {
@@ -28,15 +29,22 @@ void read_own_directory(struct state_file *f)
 /* The file's mode does not decide, because -o uid can give the files to a user who may not read the store. */
 void read_store_copy(struct state_file *f)
 {
-    const struct source_port *source = &f->query->readers->config.source;
-    g_autofree char *why = NULL;
     if (f->question->requester.uid != geteuid()) {
         query_fail(f->query, EACCES, "only the user who runs the daemon may read the store");
         return;
     }
-    int rc = source->copy_store(source->ctx, &f->shared_text, &why);
-    if (rc < 0)
-        query_fail(f->query, -rc, "the store cannot be copied for a command: %s", why);
+    struct tree_text *text = tree_text_new();
+    mirror_visit(f->query->tree, tree_text_add, text);
+    tree_text_append(text, f->text);
+    tree_text_free(text);
+}
+
+static void add_store_fault(void *report, const char *where, const char *what)
+{
+    g_autofree char *words = *where == '/' ? g_strdup(what) : g_strdup_printf("%s: %s", where, what);
+    check_report_add(report, "store-damaged", *where == '/' ? where : "/", words,
+            "# the mount may have the only good copy: save it now with kafkafs --dump\n"
+            "# then make a new store from that dump with kafkafs --load\n");
 }
 
 void read_findings(struct state_file *f)
@@ -46,6 +54,10 @@ void read_findings(struct state_file *f)
     g_autoptr(Survey) survey = hosted_survey(f->query->tree, f->query->readers->config.brokers, &s->stuck_scan);
     struct check_report *report = check_with_survey(f, survey);
     pthread_mutex_unlock(&s->checking);
+    const struct source_port *source = &f->query->readers->config.source;
+    g_autofree char *why = NULL;
+    if (source->inspect_store(source->ctx, add_store_fault, report, &why) < 0)
+        add_store_fault(report, "the store", why);
     if (survey->brokers->len == 0 && survey->failure)
         query_fail(f->query, EIO, "cannot read the %s", survey->failure);
     findings_encode(report, f->text);

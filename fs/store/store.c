@@ -64,12 +64,12 @@ void store_usage(struct store *s, struct store_usage *ret)
 
 int store_probe(struct store *s, char **ret_why)
 {
-    return s->ops->probe ? s->ops->probe(s, NULL, ret_why) : 0;
+    return s->ops->probe ? s->ops->probe(s, NULL, NULL, ret_why) : 0;
 }
 
-int store_copy(struct store *s, struct bytes **ret, char **ret_why)
+int store_inspect(struct store *s, store_fault *fault, void *arg, char **ret_why)
 {
-    return s->ops->probe(s, ret, ret_why);
+    return s->ops->probe(s, fault, arg, ret_why);
 }
 
 bool store_is_remote(const struct store *s)

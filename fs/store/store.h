@@ -83,9 +83,12 @@ void store_usage(struct store *s, struct store_usage *ret);
  * unknown. It can block for a few seconds. Not on the store thread. */
 int store_probe(struct store *s, char **ret_why);
 
-/* The embedded store only: returns 0 with the content of its file between two commits. It fails as store_probe() does,
- * and delays the next commit while it reads. Not on the store thread. */
-int store_copy(struct store *s, struct bytes **ret, char **ret_why);
+/* Gets a fault of an embedded store: `where` is the path of a znode or, without a leading slash, a place in the file.
+ */
+typedef void store_fault(void *arg, const char *where, const char *what);
+/* Checks the file of an embedded store between two commits, and delays the next one meanwhile. Returns the number of
+ * faults, or -errno if the store has failed or is lost. Not on the store thread. */
+int store_inspect(struct store *s, store_fault *fault, void *arg, char **ret_why);
 
 /* Is it somewhere else, so that it can be out of reach? */
 bool store_is_remote(const struct store *s);
@@ -127,7 +130,7 @@ struct store_ops {
     int (*read_unread)(struct store *s, const char *path, int64_t asked_ms, char **ret_why); /* may be NULL */
     void (*close)(struct store *s);
     /* of the embedded store; NULL elsewhere */
-    int (*probe)(struct store *s, struct bytes **ret_copy, char **ret_why); /* `ret_copy` may be NULL */
+    int (*probe)(struct store *s, store_fault *fault, void *arg, char **ret_why); /* With `fault`, it inspects. */
     int64_t (*session_open)(struct store *s);
     void (*session_close)(struct store *s, int64_t session, gen_t gen, void (*done)(void *arg), void *arg);
 };

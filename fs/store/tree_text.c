@@ -117,6 +117,13 @@ int tree_text_print(struct tree_text *t, FILE *out)
     return fflush(out) != 0 || ferror(out) ? -EIO : 0;
 }
 
+void tree_text_append(struct tree_text *t, GString *out)
+{
+    g_array_sort(t->lines, compare_paths);
+    for (guint i = 0; i < t->lines->len; i++)
+        append_line(out, &g_array_index(t->lines, struct line, i));
+}
+
 /* ---- reading ---- */
 
 /* Undoes the escapes in place; false if one is not ours. */

@@ -9,6 +9,7 @@
  * left out is 0. Every line ends with a newline, so that a text that was cut is noticed. Blank lines and
  * aligned columns are read too, in the encodings and with the line ends of fs/base/line_reader.h.
  */
+#include <glib.h>
 #include <stdio.h>
 #include "fs/tree/change.h"
 
@@ -27,6 +28,7 @@ bool tree_text_can_hold(const struct bytes *data);
 void tree_text_add(void *tree_text, const char *path, struct bytes *data, const struct zstat *stat);
 /* Writes all of it. 0 or -EIO. */
 int tree_text_print(struct tree_text *t, FILE *out);
+void tree_text_append(struct tree_text *t, GString *out);
 
 /* Reads a text. 0, or -errno with one clear line in `*ret_why` (to be freed): -EINVAL for a bad line, which is named by
  * its number, or -EFBIG above a limit. */

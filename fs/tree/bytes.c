@@ -34,19 +34,9 @@ static void *map_pages(size_t size)
 
 struct bytes *bytes_reserve(size_t len)
 {
-    struct bytes *b = bytes_try_reserve(len);
+    struct bytes *b = len >= UINT32_MAX ? NULL : len > MAX_IN_HEAP ? map_pages(size_of(len)) : g_malloc(size_of(len));
     if (!b)
         g_error("cannot allocate %zu bytes", len);
-    return b;
-}
-
-struct bytes *bytes_try_reserve(size_t len)
-{
-    if (len >= UINT32_MAX)
-        return NULL;
-    struct bytes *b = len > MAX_IN_HEAP ? map_pages(size_of(len)) : g_malloc(size_of(len));
-    if (!b)
-        return NULL;
     atomic_init(&b->refs, 1);
     b->len = (uint32_t)len;
     b->data[len] = '\0';

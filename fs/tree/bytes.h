@@ -22,8 +22,6 @@ struct bytes {
 struct bytes *bytes_new(const void *data, size_t len);
 /* The same without the content, which the caller writes before it shares the result. */
 struct bytes *bytes_reserve(size_t len);
-/* The same, but returns NULL if that much memory is not available. */
-struct bytes *bytes_try_reserve(size_t len);
 /* bytes_new() of a C string. */
 struct bytes *bytes_from_string(const char *text);
 /* Both accept NULL. bytes_unref() returns NULL. */

@@ -492,3 +492,21 @@ struct znode *znode_child(struct mirror *m, struct znode *n, const char *name)
 {
     return index_find(&m->index, n, name, strlen(name));
 }
+
+static void visit_subtree(struct mirror *m, struct znode *n, node_visitor *visit, void *arg)
+{
+    const struct znode *stored = n == m->cover ? m->covered : n;
+    char *path = znode_path(n);
+    if (stored)
+        visit(arg, path, stored->data, &stored->stat);
+    g_free(path);
+    for (struct znode *child = znode_next_child(n, 0); child; child = znode_next_child(n, child->ino))
+        visit_subtree(m, child, visit, arg);
+}
+
+void mirror_visit(struct mirror *m, node_visitor *visit, void *arg)
+{
+    mirror_rdlock(m);
+    visit_subtree(m, m->root, visit, arg);
+    mirror_unlock(m);
+}

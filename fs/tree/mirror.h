@@ -52,6 +52,9 @@ struct node_below {
     int32_t version;
 };
 GArray *mirror_below(struct mirror *m, const char *path, const char *name);
+/* Visits all znodes as the store had them after one commit, parents first. `visit` runs under the read lock, so it may
+ * only take notes. */
+void mirror_visit(struct mirror *m, node_visitor *visit, void *arg);
 
 /* ---- for FUSE: under mirror_rdlock(), pointers are good until mirror_unlock(), or longer with znode_ref() ---- */
 void mirror_rdlock(struct mirror *m);

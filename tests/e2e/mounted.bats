@@ -124,7 +124,7 @@ nobody() { runuser -u nobody -- "$@"; }
     run -0 "$KAFKAFS" --check --fail-on=note --ignore="$W/found" "$M"
 }
 
-@test "--check and --dump find damage in the file of a mounted store" {
+@test "--check finds damage in the file of a mounted store, and --dump still has everything" {
     local offset
     start
     echo a-value-to-damage >"$M/z"
@@ -134,6 +134,8 @@ nobody() { runuser -u nobody -- "$@"; }
     done
     run -1 "$KAFKAFS" --check "$C"
     [[ $output == *'error store-damaged /z: '* ]]
+    "$KAFKAFS" --dump "$C" | grep '^/z .*data=a-value-to-damage'
+    stop_kafkafs
     refused damaged "$KAFKAFS" --dump "$C"
 }
 
@@ -158,19 +160,92 @@ nobody() { runuser -u nobody -- "$@"; }
     all_read "$W/moved" later
 }
 
-@test "a failed store gives no dump, check or clone, but its status and files" {
+# rescues SOURCE: the dump is the one in $W/dump, and a clone has the topic.
+rescues() {
+    "$KAFKAFS" --dump "$1" >"$W/rescued"
+    diff <(grep -E '^/(brokers|config)/topics/t ' "$W/dump") <(grep -E '^/(brokers|config)/topics/t ' "$W/rescued")
+    rm -rf "$W/clone"
+    "$KAFKAFS" --clone "$1" "$W/clone"
+    is "$("$KAFKAFS" --cat "$W/clone" config/topics/t)" "$CONFIG"
+}
+
+@test "the mount gives a dump, a check and a clone, whatever has happened to its store" {
+    local loss source
+    "$KAFKAFS" --brokers=1 --run "$W/other" -- true
+    # shellcheck disable=SC2016 # eval expands these.
+    for loss in 'rm metadata/data.mdb' ': >metadata/data.mdb' 'cp "$W/other/metadata/data.mdb" metadata' 'rm -r metadata' \
+        'rm -r metadata; cp -a "$W/other/metadata" .'; do
+        rm -rf "$C" "$D"
+        new_cluster
+        start
+        "$KAFKAFS" --dump "$C" >"$W/dump"
+        run -0 "$KAFKAFS" --check "$C"
+        (cd "$C" && eval "$loss")
+        rescues "$M"
+        run -1 mkdir "$M/fails"
+        for source in "$C" "$M"; do
+            rescues "$source"
+            run -1 "$KAFKAFS" --check "$source"
+            [[ $output == *'error store-damaged /: the store: '*--dump* && $output != *u?(n)mount* ]]
+        done
+        run -2 "$KAFKAFS" --status "$M"
+        stop_kafkafs
+    done
+}
+
+@test "after the loss of a store, a second mount is refused, and is not told to unmount the first" {
     start
-    cp "$C/metadata/data.mdb" "$W/copy"
-    mv "$W/copy" "$C/metadata/data.mdb"
-    need_the_store "$C" "$C is already mounted at $M"
-    need_the_store "$M" "$C is already mounted at $M"
-    run -2 "$KAFKAFS" --status "$M"
-    is "$("$KAFKAFS" --cat "$C" config/topics/t)" "$CONFIG"
+    for lost in metadata/data.mdb metadata; do
+        rm -r "${C:?}/$lost"
+        run -1 second "$C"
+        [[ $output == *"already mounted at $M"* && $output != *u?(n)mount* ]]
+    done
+}
+
+@test "the mount point stands for a directory that was removed" {
+    start
+    "$KAFKAFS" --dump "$C" >"$W/dump"
     rm -r "$C"
-    mkdir "$C"
-    need_the_store "$M" 'was removed'
+    rescues "$M"
+    run -0 "$KAFKAFS" --check --fail-on= "$M"
+    "$KAFKAFS" --load "$C" <"$W/rescued"
+    is "$("$KAFKAFS" --cat "$C" config/topics/t)" "$CONFIG"
     run -2 "$KAFKAFS" --status "$M"
     [[ $output == *'store cannot keep changes'* ]]
+}
+
+@test "a store on a full disk gives a dump, a check and a clone" {
+    needs_root 'mount a small disk'
+    mount -t tmpfs -o size=8m tmpfs "$C"
+    new_cluster
+    start
+    "$KAFKAFS" --dump "$C" >"$W/dump"
+    run -1 cp /dev/zero "$C/filler"
+    run -2 "$KAFKAFS" --status "$M"
+    rescues "$C"
+    run -0 "$KAFKAFS" --check "$C"
+}
+
+@test "a dump with secrets makes the user's file private" {
+    mode_of_dump() {
+        install -m 664 /dev/null "$W/out"
+        "$KAFKAFS" --dump "$@" >"$W/out"
+        stat -c %a "$W/out"
+    }
+    start
+    is "$(mode_of_dump "$C")" 664
+    mkdir "$M/config/users/alice"
+    echo "$SECRET" >"$M/config/users/alice/.data"
+    is "$(mode_of_dump "$C")" 600
+    # The same tree is now below a chroot, beside a second one without secrets.
+    { echo /; sed 's,^/ ,/a ,;t;s,^,/a,' "$W/out"; grep -v /alice "$W/out" | sed 's,^/ ,/b ,;t;s,^,/b,'; } >"$W/two"
+    is "$(mode_of_dump "$W/two") $(mode_of_dump --chroot=/a "$W/two") $(mode_of_dump --chroot=/b "$W/two")" '600 600 664'
+    [ "$EUID" = 0 ] || return 0
+    chown 4711 "$W/out"
+    env -u SUDO_UID "$KAFKAFS" --dump "$C" >"$W/out"
+    is "$(stat -c %a "$W/out")" 664
+    SUDO_UID=4711 "$KAFKAFS" --dump "$C" >"$W/out"
+    is "$(stat -c %a "$W/out")" 600
 }
 
 @test "a read-only mount stands for its directory, and the mount of a dump has only files" {
@@ -200,7 +275,7 @@ nobody() { runuser -u nobody -- "$@"; }
     done
     wait "${commands[@]}"
     resume
-    is "$(grep -c "already mounted at $M" "$W/said") $(grep -c 'does not respond' "$W/said")" '3 5'
+    is "$(grep -c 'does not respond' "$W/said")" 8
     is "$(grep -c 'status 1$' "$W/said") $(grep -c 'status 2$' "$W/said")" '6 2'
     all_read "$C" t
 }

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <unistd.h>
 #include "fs/store/local/local.h"
+#include "fs/store/tree_text.h"
 #include "tests/fuzz/fuzz.h"
 
 static void remove_store(const char *dir)
@@ -37,7 +38,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *input, size_t size)
     FUZZ_CHECK(in && out);
     if (store_load_text(dir, in, &why) == 0) {
         FUZZ_CHECK(store_check(dir, no_fault, NULL, &why_check) == 0);
-        FUZZ_CHECK(store_dump(dir, out, &why_check) == 0);
+        struct tree_text *dump = tree_text_new();
+        FUZZ_CHECK(store_salvage(dir, tree_text_add, dump, &why_check) == 0 && tree_text_print(dump, out) == 0);
+        tree_text_free(dump);
     } else {
         FUZZ_CHECK(why != NULL);
     }

@@ -38,8 +38,8 @@ struct backend_ops {
      * such as -EROFS or -ENOSPC, or 0. */
     const char *(*why_lost)(struct backend *b);
     int (*probe)(struct backend *b);
-    /* Reads its file, between two batches. A backend that has `probe` must have this too. */
-    int (*copy)(struct backend *b, struct bytes **ret);
+    /* Does store_check_file() between two batches. A backend that has `probe` must have this too. */
+    int (*inspect)(struct backend *b, store_fault *fault, void *arg);
     /* The batch ends without a commit. */
     void (*reset)(struct backend *b);
     /* Visits every record in the order of keys until `visit` returns non-zero; returns that, or -errno. The meta

@@ -152,15 +152,12 @@ static void check_counts(struct check *c)
         report_where(c, META, "%u ephemeral nodes are stored; expected %u", c->ephemerals, c->meta.ephemerals);
 }
 
-int store_check_file(int fd, const char *dir, void (*fault)(void *arg, const char *where, const char *what), void *arg,
-        char **ret_why)
+int store_check_file(int fd, store_fault *fault, void *arg)
 {
     struct check c = {.fault = fault, .arg = arg};
     c.known = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, free_known);
     int err = lmdb_walk(fd, check_record, &c);
-    if (err < 0)
-        *ret_why = g_strdup_printf("%s: %s", dir, g_strerror(-err));
-    else
+    if (err >= 0)
         check_counts(&c);
     g_hash_table_unref(c.known);
     return err < 0 ? err : c.faults;
@@ -182,7 +179,9 @@ int store_check(
         err = fd;
         *ret_why = g_steal_pointer(&why);
     } else {
-        err = store_check_file(fd, dir, fault, arg, ret_why);
+        err = store_check_file(fd, fault, arg);
+        if (err < 0)
+            *ret_why = g_strdup_printf("%s: %s", dir, g_strerror(-err));
         close(fd);
     }
     lmdb_dir_close(&d);

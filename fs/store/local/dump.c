@@ -6,7 +6,6 @@
 #include <unistd.h>
 #include "fs/store/local/lmdb_dir.h"
 #include "fs/store/local/lmdb_walk.h"
-#include "fs/store/tree_text.h"
 #include "fs/tree/path.h"
 
 struct salvage {
@@ -34,7 +33,7 @@ static int visit_record(void *arg, const struct record_view *view)
     return 0;
 }
 
-int store_salvage_file(int fd, const char *dir, node_visitor *visit, void *arg, char **ret_why)
+static int salvage_file(int fd, const char *dir, node_visitor *visit, void *arg, char **ret_why)
 {
     struct salvage s = {.visit = visit, .arg = arg};
     s.paths = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, g_free);
@@ -58,31 +57,9 @@ int store_salvage(const char *dir, node_visitor *visit, void *arg, char **ret_wh
         return err;
     int fd = lmdb_dir_open_file(&lock, dir, ret_why);
     if (fd >= 0) {
-        err = store_salvage_file(fd, dir, visit, arg, ret_why);
+        err = salvage_file(fd, dir, visit, arg, ret_why);
         close(fd);
     }
     lmdb_dir_close(&lock);
     return fd < 0 ? fd : err;
-}
-
-int store_dump(const char *dir, FILE *out, char **ret_why)
-{
-    return store_dump_file(-1, dir, out, ret_why);
-}
-
-int store_dump_file(int fd, const char *dir, FILE *out, char **ret_why)
-{
-    struct tree_text *text = tree_text_new();
-    g_autofree char *why = NULL;
-    int err = fd < 0 ? store_salvage(dir, tree_text_add, text, &why)
-                     : store_salvage_file(fd, dir, tree_text_add, text, &why);
-    if ((err == 0 || err == -EUCLEAN) && tree_text_print(text, out) < 0) {
-        err = -EIO;
-        g_free(why);
-        why = g_strdup("cannot write the dump");
-    }
-    if (err < 0)
-        *ret_why = g_steal_pointer(&why);
-    tree_text_free(text);
-    return err;
 }

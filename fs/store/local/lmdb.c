@@ -219,24 +219,9 @@ static int lmdb_probe(struct backend *b)
     return lmdb_space_probe(&l->space);
 }
 
-/* The space that is reserved behind the last page is left out. */
-static int lmdb_copy(struct backend *b, struct bytes **ret)
+static int lmdb_inspect(struct backend *b, store_fault *fault, void *arg)
 {
-    struct lmdb_backend *l = (struct lmdb_backend *)b;
-    MDB_envinfo info = {0};
-    mdb_env_info(l->env, &info);
-    size_t size = (info.me_last_pgno + 1) * l->space.page_size;
-    g_autoptr(Bytes) copy = bytes_try_reserve(size);
-    if (!copy)
-        return -ENOMEM;
-    for (size_t done = 0; done < size;) {
-        ssize_t n = pread(l->fd, copy->data + done, size - done, (off_t)done);
-        if (n <= 0)
-            return n < 0 ? -errno : -EIO;
-        done += (size_t)n;
-    }
-    *ret = g_steal_pointer(&copy);
-    return 0;
+    return store_check_file(((struct lmdb_backend *)b)->fd, fault, arg);
 }
 
 static int lmdb_backend_walk(struct backend *b, int (*visit)(void *arg, const struct record_view *view), void *arg)
@@ -277,7 +262,7 @@ static const struct backend_ops lmdb_ops = {
         .commit = lmdb_commit,
         .why_lost = lmdb_why_lost,
         .probe = lmdb_probe,
-        .copy = lmdb_copy,
+        .inspect = lmdb_inspect,
         .reset = lmdb_reset,
         .walk = lmdb_backend_walk,
         .usage = lmdb_usage,

@@ -23,20 +23,12 @@ pid_t store_holder(const char *dir);
 bool store_is_idle(const char *dir);
 
 /* ---- offline: `kafkafs --check`, `--dump`, `--load`, `--clone` ---- */
-/* Tells `fault` each fault: the path of the znode that it is in, or, without a leading slash, the place in the file.
- * Returns the number of faults. */
-int store_check(
-        const char *dir, void (*fault)(void *arg, const char *where, const char *what), void *arg, char **ret_why);
+/* Tells `fault` each fault, and returns their number. */
+int store_check(const char *dir, store_fault *fault, void *arg, char **ret_why);
+/* Does the same with the store's open file. It gives no reason. */
+int store_check_file(int fd, store_fault *fault, void *arg);
 /* Visits what can be read of a store, its ephemeral nodes included; then -EUCLEAN if it is damaged. */
 int store_salvage(const char *dir, node_visitor *visit, void *arg, char **ret_why);
-/* The same as text (tree_text.h). */
-int store_dump(const char *dir, FILE *out, char **ret_why);
-/* These three read the store's file, or the result of store_copy(), from a descriptor. `dir` is only for messages. The
- * last one opens `dir` instead if `fd` is negative. */
-int store_check_file(int fd, const char *dir, void (*fault)(void *arg, const char *where, const char *what), void *arg,
-        char **ret_why);
-int store_salvage_file(int fd, const char *dir, node_visitor *visit, void *arg, char **ret_why);
-int store_dump_file(int fd, const char *dir, FILE *out, char **ret_why);
 /* A new store. `fill` hands the nodes to `add(store, ...)`, parents first, and returns 0, or -errno with one line; then
  * nothing is made. -EEXIST if a store is there. Ephemeral nodes are left out, as if their sessions had ended. */
 typedef int store_filler(void *arg, node_taker *add, void *store, char **ret_why);

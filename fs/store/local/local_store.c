@@ -345,7 +345,7 @@ static void local_usage(struct store *s, struct store_usage *ret)
     b->ops->usage(b, ret);
 }
 
-static int local_probe(struct store *base, struct bytes **ret_copy, char **ret_why)
+static int local_probe(struct store *base, store_fault *fault, void *arg, char **ret_why)
 {
     enum { PATIENCE_SECONDS = 3 };
     struct local_store *s = (struct local_store *)base;
@@ -353,17 +353,16 @@ static int local_probe(struct store *base, struct bytes **ret_copy, char **ret_w
     if (s->failure)
         return explain(-EROFS, ret_why, "%s", s->failure);
     if (s->opened_read_only || !s->backend->ops->probe)
-        return ret_copy ? explain(-EOPNOTSUPP, ret_why, "this mount does not write a store") : 0;
+        return 0;
     clock_gettime(CLOCK_REALTIME, &deadline);
     deadline.tv_sec += PATIENCE_SECONDS;
     if (pthread_mutex_timedlock(&s->backend_lock, &deadline) != 0)
         return explain(-ETIMEDOUT, ret_why, "the store has been committing for %d seconds", PATIENCE_SECONDS);
     const char *lost = why_lost(s);
-    int err = lost ? -EIO : s->backend->ops->probe(s->backend);
-    if (err == 0 && ret_copy)
-        err = s->backend->ops->copy(s->backend, ret_copy);
+    struct backend *b = s->backend;
+    int err = lost ? -EIO : fault ? b->ops->inspect(b, fault, arg) : b->ops->probe(b);
     pthread_mutex_unlock(&s->backend_lock);
-    return err == 0 ? 0 : explain(err, ret_why, "%s", lost ? lost : g_strerror(-err));
+    return err >= 0 ? err : explain(err, ret_why, "%s", lost ? lost : g_strerror(-err));
 }
 
 /* ---- opening and closing ---- */

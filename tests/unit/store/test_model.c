@@ -3,6 +3,7 @@
  * the model makes mistakes on purpose, each of which must show.
  *
  * OPERATIONS (100,000) for each kind, SEED. */
+#include "fs/store/tree_text.h"
 #include "tests/unit/store/store_fixture.h"
 
 #include <stdio.h>
@@ -439,8 +440,11 @@ static void through_text(const char *from, const char *to)
     char *text = NULL;
     size_t len = 0;
     FILE *out = open_memstream(&text, &len);
-    if (store_dump(from, out, &why) < 0)
+    struct tree_text *dump = tree_text_new();
+    if (store_salvage(from, tree_text_add, dump, &why) < 0)
         fail_msg("dump: %s", why);
+    assert_int_equal(tree_text_print(dump, out), 0);
+    tree_text_free(dump);
     fclose(out);
     FILE *in = fmemopen(text, len, "r");
     if (store_load_text(to, in, &why) < 0)

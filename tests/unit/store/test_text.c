@@ -36,6 +36,15 @@ static int check(const char *dir, FILE *out, char **ret_why)
     return store_check(dir, print_fault, out, ret_why);
 }
 
+static int store_dump(const char *dir, FILE *out, char **ret_why)
+{
+    struct tree_text *text = tree_text_new();
+    int rc = store_salvage(dir, tree_text_add, text, ret_why);
+    assert_int_equal(tree_text_print(text, out), 0);
+    tree_text_free(text);
+    return rc;
+}
+
 static void clear(struct text *t)
 {
     free(t->text);
