@@ -78,10 +78,9 @@ static int read_credentials(
         s->login = sasl_login_password(s->mechanism, user, password);
     if (s->login && strcmp(sasl_login_mechanism(s->login), s->mechanism) == 0)
         return 0;
-    const char *mistake = jaas ? jaas->mistake : NULL;
-    return explain(-EINVAL, ret_why, "%s: sasl.mechanism=%s needs %s%s%s", file, s->mechanism,
-            jaas ? "username and password in sasl.jaas.config" : "sasl.jaas.config, or sasl.username and sasl.password",
-            mistake ? ": " : "", mistake ? mistake : "");
+    return explain(-EINVAL, ret_why, "%s: sasl.mechanism=%s needs %s", file, s->mechanism,
+            jaas ? "username and password in sasl.jaas.config"
+                 : "sasl.jaas.config, or sasl.username and sasl.password");
 }
 
 static int read_login(struct security *s, const struct client_config *client, GHashTable *settings, char **ret_why)
@@ -94,7 +93,7 @@ static int read_login(struct security *s, const struct client_config *client, GH
     s->mechanism = g_ascii_strup(iam ? "OAUTHBEARER" : mechanism, -1);
     const char *config = get(settings, "sasl.jaas.config", NULL);
     g_autoptr(Jaas) jaas = config ? jaas_parse(config, JAAS_PROPERTY, NULL) : NULL;
-    if (jaas && jaas->unusable)
+    if (jaas && jaas->mistake)
         return explain(-EINVAL, ret_why, "%s: sasl.jaas.config: %s", file, jaas->mistake);
     if (is_one_of(with_credentials, s->mechanism))
         return read_credentials(s, file, settings, jaas, ret_why);

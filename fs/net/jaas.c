@@ -5,13 +5,14 @@
 #include "fs/base/account.h"
 #include "fs/base/log.h"
 
-/* Besides these, each of ; = { } is a token. */
+/* Besides these, each of ; = { } and the comma is a token. */
 enum { TOKEN_END = 0, TOKEN_TEXT = 256 };
 
 struct parser {
     const char *text, *at;
     const char *start; /* of the token */
-    bool file, lenient;
+    bool file;
+    bool has_open_quote; /* The end of a line has closed a quote, which probably causes the next mistake. */
     int token;
     GString *word;            /* of TOKEN_TEXT */
     const char *wanted;       /* the section's name */
@@ -25,19 +26,12 @@ static void complain(struct parser *p, const char *what)
 {
     if (p->result->mistake)
         return;
+    if (p->has_open_quote)
+        what = "a closing quote is missing";
     int line = 1;
     for (const char *c = p->text; c < p->start; c++)
         line += *c == '\n';
     p->result->mistake = p->file ? g_strdup_printf("line %d: %s", line, what) : g_strdup(what);
-}
-
-static void give_up(struct parser *p, const char *why)
-{
-    if (!p->result->unusable) {
-        g_free(p->result->mistake);
-        p->result->mistake = g_strdup(why);
-    }
-    p->result->unusable = true;
 }
 
 /* ---- tokens, as java.io.StreamTokenizer makes them ---- */
@@ -52,24 +46,21 @@ static bool is_in(char c, const char *set)
     return c != '\0' && strchr(set, c);
 }
 
-/* In Java a single slash begins a comment too. Here it may begin a path. */
-static bool begins_comment(const struct parser *p, bool value)
-{
-    if (*p->at == '/')
-        return !p->lenient || is_in(p->at[1], "/*");
-    return *p->at == '#' && p->file && !value;
-}
-
-static void skip_blanks(struct parser *p, bool value)
+/* In Java a single slash begins a comment too. A # does not, but the digest lines of --zk-auth-file can have such
+ * comments, and their text must not count as a section. */
+static void skip_blanks(struct parser *p)
 {
     for (;;) {
-        if (is_space(*p->at) || (!value && is_in(*p->at, p->lenient ? ",/\"'" : ",") && !begins_comment(p, value))) {
+        if (is_space(*p->at)) {
             p->at++;
         } else if (p->at[0] == '/' && p->at[1] == '*') {
             for (p->at += 2; *p->at && !(p->at[0] == '*' && p->at[1] == '/');)
                 p->at++;
             p->at += *p->at ? 2 : 0;
-        } else if (begins_comment(p, value)) {
+        } else if (*p->at == '/' || (*p->at == '#' && p->file)) {
+            p->start = p->at;
+            if (*p->at == '#')
+                complain(p, "unexpected #; begin a comment with //, and quote a value that has punctuation");
             p->at += p->at[0] == '/' && p->at[1] ? 2 : 0; /* Java drops what follows a slash, even a line break */
             p->at += strcspn(p->at, "\r\n");
         } else {
@@ -97,7 +88,7 @@ static void read_escape(struct parser *p)
 static void read_quoted(struct parser *p)
 {
     char quote = *p->at++;
-    while (*p->at && *p->at != quote && (p->lenient || !is_in(*p->at, "\r\n"))) {
+    while (*p->at && *p->at != quote && !is_in(*p->at, "\r\n")) {
         char c = *p->at++;
         if (c == '\\' && *p->at)
             read_escape(p);
@@ -106,29 +97,26 @@ static void read_quoted(struct parser *p)
     }
     if (*p->at == quote)
         p->at++;
-    else if (p->lenient && p->keeps)
-        give_up(p, "a closing quote is missing");
+    else
+        p->has_open_quote = true;
 }
 
-static void read_word(struct parser *p, bool value)
+static void read_word(struct parser *p)
 {
-    const char *ends = !value ? ";=/\"'," : p->lenient ? ";" : ";=/\"'";
-    while (*p->at && !is_space(*p->at) && !is_in(*p->at, ends) &&
-            !(p->file && (*p->at == '}' || (*p->at == '{' && !(value && p->lenient)))))
+    while (*p->at && !is_space(*p->at) && !is_in(*p->at, ";=/\"',") && !(p->file && is_in(*p->at, "{}")))
         g_string_append_c(p->word, *p->at++);
 }
 
-/* `value`: it follows an equals sign. */
-static int next_token(struct parser *p, bool value)
+static int next_token(struct parser *p)
 {
-    skip_blanks(p, value);
+    skip_blanks(p);
     p->start = p->at;
     g_string_truncate(p->word, 0);
     if (is_in(*p->at, "\"'")) {
         read_quoted(p);
         return p->token = TOKEN_TEXT;
     }
-    read_word(p, value);
+    read_word(p);
     return p->token = p->word->len > 0 ? TOKEN_TEXT : *p->at ? *p->at++ : TOKEN_END;
 }
 
@@ -181,7 +169,7 @@ static void begin_entry(struct parser *p, const char *module)
     if (!p->keeps)
         return;
     if (p->result->entries->len == JAAS_MAX_ENTRIES) {
-        give_up(p, "more than " G_STRINGIFY(JAAS_MAX_ENTRIES) " login modules");
+        complain(p, "more than " G_STRINGIFY(JAAS_MAX_ENTRIES) " login modules");
         p->entry = NULL;
         return;
     }
@@ -219,15 +207,15 @@ static void take_option(struct parser *p, const char *key)
     if (p->words < 2)
         complain(p, NO_FLAG);
     p->words = 2;
-    if (next_token(p, true) != TOKEN_TEXT) {
+    if (next_token(p) != TOKEN_TEXT) {
         complain(p, "an option has no value");
         return;
     }
     if (p->entry && strlen(p->word->str) < p->word->len)
-        give_up(p, "a value has a NUL character");
+        complain(p, "a value has a NUL character");
     if (p->entry)
         g_tree_replace(p->entry->options, g_strdup(key), p->file ? expand(p->word->str) : g_strdup(p->word->str));
-    next_token(p, false);
+    next_token(p);
 }
 
 static void end_entry(struct parser *p, bool semicolon)
@@ -257,11 +245,11 @@ static void take_text(struct parser *p, bool first)
 {
     g_autofree char *word = g_strdup(p->word->str);
     const char *start = p->start;
-    if (next_token(p, false) == '=') {
+    if (next_token(p) == '=') {
         take_option(p, word);
     } else if (p->token == '{') {
         begin_section(p, word, first);
-        next_token(p, false);
+        next_token(p);
     } else {
         p->start = start;
         take_word(p, word);
@@ -273,42 +261,28 @@ static void take_punctuation(struct parser *p)
     if (p->token == ';' || p->token == '}')
         end_entry(p, p->token == ';');
     else
-        complain(p, "expected a name before = or {");
+        complain(p, p->token == ','
+                            ? "unexpected comma; separate options with spaces, and quote a value that has punctuation"
+                            : "expected a name before = or {; quote a value that has punctuation");
     if (p->token == '}')
         p->inside = p->keeps = false;
-    next_token(p, false);
-}
-
-static struct jaas *parse(const char *text, enum jaas_form form, const char *section, bool lenient)
-{
-    g_autoptr(GString) word = g_string_new(NULL);
-    struct parser p = {
-            .text = text, .at = text, .file = form == JAAS_FILE, .lenient = lenient, .word = word, .wanted = section};
-    p.result = g_new0(struct jaas, 1);
-    p.result->entries = g_ptr_array_new_with_free_func(entry_free);
-    p.result->found = p.keeps = !p.file;
-    next_token(&p, false);
-    for (bool first = true; p.token != TOKEN_END; first = false)
-        p.token == TOKEN_TEXT ? take_text(&p, first) : take_punctuation(&p);
-    end_entry(&p, false);
-    if (p.inside && p.keeps) {
-        g_autofree char *why = g_strdup_printf("the section %s is not closed: } is missing", section);
-        give_up(&p, why);
-    }
-    return p.result;
+    next_token(p);
 }
 
 struct jaas *jaas_parse(const char *text, enum jaas_form form, const char *section)
 {
-    g_autoptr(Jaas) strict = parse(text, form, section, false);
-    if (!strict->mistake)
-        return g_steal_pointer(&strict);
-    struct jaas *j = parse(text, form, section, true);
-    if (!j->unusable) {
-        g_free(j->mistake);
-        j->mistake = g_steal_pointer(&strict->mistake);
-    }
-    return j;
+    g_autoptr(GString) word = g_string_new(NULL);
+    struct parser p = {.text = text, .at = text, .file = form == JAAS_FILE, .word = word, .wanted = section};
+    p.result = g_new0(struct jaas, 1);
+    p.result->entries = g_ptr_array_new_with_free_func(entry_free);
+    p.result->found = p.keeps = !p.file;
+    next_token(&p);
+    for (bool first = true; p.token != TOKEN_END; first = false)
+        p.token == TOKEN_TEXT ? take_text(&p, first) : take_punctuation(&p);
+    end_entry(&p, false);
+    if (p.inside)
+        complain(&p, "the section is not closed: } is missing");
+    return p.result;
 }
 
 void jaas_free(struct jaas *j)

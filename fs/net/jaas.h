@@ -2,8 +2,8 @@
 /*
  * JAAS configurations: a file with sections, or the value of sasl.jaas.config. Pure.
  *
- * A text that Java accepts gives the options that Java reads. Any other text is read again, leniently: whatever is not
- * KEY=VALUE is skipped, and an unquoted value ends only at a space or a semicolon.
+ * A text that Java accepts gives the options that Java reads. Text that is not valid has a `mistake`, and its entries
+ * must not be used.
  *
  * GScanner cannot do this: it has no escapes in single quotes, and its octal escapes are bytes, not characters.
  */
@@ -25,7 +25,6 @@ typedef struct jaas {
     bool sectioned;     /* the text begins with some section */
     /* Why the text is not valid JAAS; NULL: it is. It quotes nothing, since any word may be a secret. */
     char *mistake;
-    bool unusable; /* even the lenient reading failed, for the reason in `mistake` */
 } Jaas;
 
 /* `section`: the one that is wanted of a JAAS_FILE. */

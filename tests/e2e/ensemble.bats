@@ -275,7 +275,7 @@ events() {
     refused "/kafka does not exist" "$KAFKAFS" "zk://$Z/kafka" "$M"
     refused "invalid server 'a:b'" "$KAFKAFS" zk://a:b "$M"
     echo 'KafkaClient { x required username="a" password="b"; }; Client {' >"$W/jaas"
-    refused "the section Client is not closed" "$KAFKAFS" --zk-auth-file="$W/jaas" "zk://$Z" "$M"
+    refused "the section is not closed" "$KAFKAFS" --zk-auth-file="$W/jaas" "zk://$Z" "$M"
     echo 'KafkaClient { x required username="a" password="b"; };' >"$W/jaas"
     refused "there is no section Client" "$KAFKAFS" --zk-auth-file="$W/jaas" "zk://$Z" "$M"
     echo digest anna >"$W/who"

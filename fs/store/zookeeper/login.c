@@ -49,13 +49,12 @@ static int read_lines(struct login *l, const char *file, const char *text, char 
 static int read_jaas(struct login *l, const char *file, const struct jaas *jaas, char **ret_why)
 {
     const struct jaas_entry *entry = jaas_credentials(jaas);
-    if (jaas->unusable)
+    if (jaas->mistake)
         return explain(-EINVAL, ret_why, "%s: %s", file, jaas->mistake);
     if (!entry)
-        return explain(-EINVAL, ret_why, "%s: %s%s%s", file,
+        return explain(-EINVAL, ret_why, "%s: %s", file,
                 jaas->found ? "the section Client has no username and password, and no Kerberos login"
-                            : "there is no section Client, which ZooKeeper authentication needs",
-                jaas->mistake ? "; " : "", jaas->mistake ? jaas->mistake : "");
+                            : "there is no section Client, which ZooKeeper authentication needs");
     l->sasl = sasl_login_new(entry, "DIGEST-MD5");
     return 0;
 }

@@ -167,7 +167,7 @@ static void files_that_cannot_be_used(void **state)
             {SASL "sasl.mechanism=PLAIN\nsasl.jaas.config=M required username=a password='b;",
                     "sasl.jaas.config: a closing quote is missing"},
             {SASL "sasl.mechanism=PLAIN\nsasl.jaas.config=M required username=a password 'b';",
-                    "in sasl.jaas.config: expected KEY=VALUE"},
+                    "sasl.jaas.config: expected KEY=VALUE"},
             {SASL "sasl.username=anna\nsasl.password=x", "set sasl.mechanism"},
             {"security.protocol=SSL\nssl.truststore.location=/missing.p12\n", "/missing.p12"},
     };

@@ -8,12 +8,12 @@
 #include "fs/net/jaas.h"
 #include "tests/fixture/seed.h"
 
-/* USER|PASSWORD, the keytab, "none", or why it is unusable; to be freed. */
+/* USER|PASSWORD, the keytab, "none", or the mistake; to be freed. */
 static char *credentials(const char *text, enum jaas_form form)
 {
     g_autoptr(Jaas) j = jaas_parse(text, form, "Client");
     const struct jaas_entry *e = jaas_credentials(j);
-    if (j->unusable || !e)
+    if (j->mistake || !e)
         return g_strdup(j->mistake ? j->mistake : "none");
     return jaas_is_kerberos(e) ? g_strdup(jaas_option(e, "keyTab"))
                                : g_strjoin("|", jaas_option(e, "username"), jaas_option(e, "password"), NULL);
@@ -28,23 +28,26 @@ static void expect(const char *const (*cases)[2], size_t n, enum jaas_form form)
     }
 }
 
+#define NO_SEMICOLON "expected ; after the options; quote a value that has punctuation"
+#define NO_FLAG "expected a login module and `required` before the options"
+
 static void properties(void **state)
 {
     static const char *const cases[][2] = {
             {"M required username='a' password='b\"c';", "a|b\"c"},
             {"M required password=\"username=x;\" username=a;", "a|username=x;"},
-            {"M REQUIRED username = a /* password=old */ password = 1}{$; // password=older", "a|1}{$"},
+            {"M REQUIRED username = a /* password=old */ password = '1}{$'; // password=older", "a|1}{$"},
             {"M required username=a password=old password='\\'\\\\\\a\\344\\477\\q';", "a|'\\\a\u00e4'7q"},
             {"M required username=a password=\"${user.home}\";", "a|${user.home}"},
             {"M required username=a password=\"\";", "a|"},
             {"M required username=a;", "none"},
-            /* Java refuses these, and earlier releases did not */
-            {"M required username=\"a\" password=\"b\"", "a|b"},
-            {"username=\"a\",password=\"b\"", "a|b"},
-            {"'M required username=\"a\" password=\"b\";'", "a|b"},
-            {"M required username=a password=b//c+d==;", "a|b//c+d=="},
-            {"a.Krb5LoginModule required keyTab=/etc/a.keytab principal=a/b@C;", "/etc/a.keytab"},
             /* mistakes */
+            {"M required username=\"a\" password=\"b\"", NO_SEMICOLON},
+            {"username=\"a\" password=\"b\";", NO_FLAG},
+            {"'M required username=\"a\" password=\"b\";'", NO_FLAG},
+            {"M required username=a password=b//c+d==;", NO_SEMICOLON},
+            {"M required username=a,password=b;",
+                    "unexpected comma; separate options with spaces, and quote a value that has punctuation"},
             {"M required username=a password=\"b;", "a closing quote is missing"},
             {"M required username=a password=;", "an option has no value"},
             {"M required username=a password=\"b\\0c\";", "a value has a NUL character"},
@@ -63,14 +66,14 @@ static void files(void **state)
             {"Client { M optional debug=true; N required username=a password=b; };", "a|b"},
             {"Client { a.Krb5LoginModule required keyTab=\"a${/}b${other}\"; };", "a/b${other}"},
             {"Server { M required username=a password=b; };", "none"},
-            /* Java refuses these */
-            {"Client { M required username='a'\n # password='old'\n password=#1/2 }", "a|#1/2"},
-            {"Server { M wrong; }; Client { M required username=a password=b; }", "a|b"},
             /* mistakes */
+            {"Client { M required username='a'\n # password='old'\n password=b; };",
+                    "line 2: unexpected #; begin a comment with //, and quote a value that has punctuation"},
+            {"Server { M wrong; }; Client { M required username=a password=b; };", "line 1: " NO_FLAG},
             {"Client {\n M required\n username=a\n password \"b\";\n};",
                     "line 4: expected KEY=VALUE; quote a value that has spaces or punctuation"},
-            {"Client { M required username=a password=b;", "the section Client is not closed: } is missing"},
-            {"Client { M required username=a password=\"b; };", "a closing quote is missing"},
+            {"Client { M required username=a password=b;", "line 1: the section is not closed: } is missing"},
+            {"Client { M required username=a password=\"b; };", "line 1: a closing quote is missing"},
     };
     expect(cases, G_N_ELEMENTS(cases), JAAS_FILE);
 }
@@ -124,7 +127,7 @@ static void as_java_reads(void **state)
         g_auto(GStrv) words = g_strsplit(line, " ", 3);
         g_autofree char *text = g_uri_unescape_string(words[1], NULL), *want = g_uri_unescape_string(words[2], NULL);
         g_autoptr(Jaas) j = jaas_parse(text, strcmp(words[0], "file") == 0 ? JAAS_FILE : JAAS_PROPERTY, "Client");
-        g_autoptr(GString) got = g_string_new(j->unusable ? j->mistake : "");
+        g_autoptr(GString) got = g_string_new(j->mistake ? j->mistake : "");
         for (guint i = 0; i < j->entries->len; i++) {
             const struct jaas_entry *e = j->entries->pdata[i];
             g_string_append_printf(got, "%s\n", e->module);
