@@ -31,7 +31,7 @@ struct command_state {
     GPtrArray *expected;       /* the changes listed by --expect or approved at the terminal, or NULL */
     struct terminal *terminal; /* NULL unless --apply needs approval, and has a terminal to ask at */
     atomic_bool is_interrupted;
-    atomic_bool has_reported_signal;
+    atomic_bool awaits_yes;     /* The question has been asked, and has not got a yes. */
     atomic_bool ends_by_itself; /* While this is set, a signal does not end the process at once. */
     char *undo_draft;           /* the path of the undo script so far, which stays if the process is killed */
     int64_t next_draft_ms;
@@ -86,19 +86,20 @@ static void on_signal(void *state)
 {
     struct command_state *s = state;
     s->is_interrupted = true;
+    /* Ctrl-C also ends the question directly, so a message from this thread could come after the final line. */
+    if (s->awaits_yes)
+        return;
     if (s->ends_by_itself) {
         daemon_fail("interrupted by a signal; the current step ends first");
-        s->has_reported_signal = true;
         return;
     }
     daemon_fail("interrupted by a signal; nothing was changed");
     _exit(REPOSITORY_FAILED);
 }
 
-/* A signal ends the question only after its own message, so that the last line says that nothing was changed. */
 static bool is_withdrawn(void *state)
 {
-    return ((struct command_state *)state)->has_reported_signal;
+    return ((struct command_state *)state)->is_interrupted;
 }
 
 static void replace_draft(struct command_state *s, char *path)
@@ -141,11 +142,11 @@ static void ask_for_approval(struct command_state *s, const GPtrArray *differenc
     g_autofree char *text = format_differences(differences);
     const struct terminal_question question = {
             .text = text, .group = getpgrp(), .is_withdrawn = is_withdrawn, .arg = s};
-    s->ends_by_itself = true;
+    s->awaits_yes = true;
     enum terminal_answer answer = s->terminal ? terminal_ask(s->terminal, &question) : TERMINAL_BACKGROUND;
     if (answer == TERMINAL_YES) {
         s->expected = expected_parse("the question", text, &s->complaints);
-        s->ends_by_itself = false;
+        s->awaits_yes = false;
     } else if (answer == TERMINAL_BACKGROUND) {
         fputs(text, stderr);
         run_say("nothing was changed, because there is no terminal to ask at. In a script, save the output of --diff, "

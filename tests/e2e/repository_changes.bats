@@ -287,7 +287,7 @@ during_first_request() {
     sees $'nothing was changed\nouter 1>'
     ask 2
     press C-c
-    sees $'nothing was changed\nouter 1>'
+    sees $'^C\nkafkafs: nothing was changed\nouter 1>'
     ask 3
     commit late orders
     enter y
