@@ -2,7 +2,6 @@
 
 #include <errno.h>
 #include <string.h>
-#include "controller/admin/configs/config_warnings.h"
 #include "controller/admin/executor.h"
 #include "controller/admin/topics/missing_topic.h"
 #include "controller/admin/write.h"
@@ -231,17 +230,7 @@ bool plan_entity_removal(const struct admin *a, const struct request *r, struct 
 
 bool plan_config_removal(const struct actions *a, const struct request *r, struct plan *ret)
 {
-    if (a->admin.as_live)
-        return plan_entity_removal(&a->admin, r, ret);
-    /* Without checks, just remove the znode. `u` is prepared only to warn of the throttles that go with it. */
-    const struct alter_config op = {.path = r->path, .scope = SCOPE_NODE};
-    __attribute__((cleanup(entity_update_clear))) struct entity_update u = {.op = &op};
-    __attribute__((cleanup(plan_clear))) struct plan trial = {0};
-    config_prepare(&a->admin, &u, &trial);
-    plan_default(a->admin.mirror, r, ret);
-    if (u.after && ret->type == PLAN_TXN)
-        config_warn_of_throttles(&a->admin, &u, ret);
-    return true;
+    return plan_entity_removal(&a->admin, r, ret);
 }
 
 /* Removes a user's config only if its name lacks Kafka's percent-encoding. Otherwise the rules in paths.c decide. */

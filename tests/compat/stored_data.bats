@@ -176,7 +176,7 @@ kafka_dump_is_cloned() {
 
 # apply FILE SOURCE [OPTION...]: copies a topics file into a temporary mount.
 apply() {
-    XDG_STATE_HOME=$W/state "$KAFKAFS" --wait "${@:3}" --run "$2" -- cp "$1" .state/admin/topics 3>&- 4>&-
+    XDG_STATE_HOME=$W/state "$KAFKAFS" "${@:3}" --run "$2" -- cp "$1" .state/admin/topics 3>&- 4>&-
 }
 
 # has_topics FILE: M has the topics of this file, both in its own topics file and in its znodes.
@@ -200,7 +200,7 @@ topics_files_apply() {
     local pair
     C=$W/cluster
     rm -rf "$C/metadata" "${D:?}"/*/{*,.lock}
-    start_kafkafs --wait
+    start_kafkafs
     for pair in topics:topics edit:edited; do
         if [ -n "${THROUGH_KAFKA-}" ]; then
             apply "$OLD.${pair%:*}" "kafka://$(<"$M/.state/bootstrap")" -o write

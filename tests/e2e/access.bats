@@ -130,7 +130,7 @@ passwords() {
 
 @test "text that only looks like a password is stored where it always was" {
     begin
-    put_line config/users/u/data 'SCRAM-SHA-512=[password=hunter2]'
+    put_line consumers/data 'SCRAM-SHA-512=[password=hunter2]'
     reason 'is stored in clear text'
     put_line config/brokers/1 '{"version":1,"config":{"my.a":"[password=hunter2]"}}'
     add config/brokers/1 'my.b=login[password=hunter2]' scram-sha-512=on scram-sha-512-plugin.enabled=true

@@ -208,7 +208,7 @@ EOF
     # shellcheck disable=SC2034 # `reason` reads M.
     H=$W/far M=$W/far
     mkdir "$H"
-    "$KAFKAFS" --brokers=1 --wait -o raw "$W/raw" "$H" 3>&- 4>&-
+    "$KAFKAFS" --brokers=1 -o raw "$W/raw" "$H" 3>&- 4>&-
     mkdir -p "$H/$PREFIX" "$H/brokers/topics/orders"
     printf '{"version":1,"partitions":{"0":[1]}}' >"$H/brokers/topics/orders/.data"
     acl "$H/$PREFIX/or" Allow:anna

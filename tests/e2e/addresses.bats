@@ -61,7 +61,7 @@ start_other() {
     mkdir "$W/second"
     printf '%s\n' broker.id=1 log.dirs=logs "listeners=PLAINTEXT://$(address 2)" log.retention.hour=1 \
         >"$W/second/server.properties"
-    for option in --wait -f -oquiet; do
+    for option in -f -oquiet; do
         run -0 "$KAFKAFS" "$option" --run "$W/second" -- true
         is "$(grep -c 'cannot listen' <<<"$output") $(grep -c 'not a broker setting' <<<"$output")" '1 1' "$option"
     done
@@ -150,7 +150,7 @@ start_other() {
 tcp_sockets() { getfattr --absolute-names -n system.sockprotoname "/proc/$DAEMON"/fd/* 2>/dev/null | grep -ac '"TCP' || true; }
 
 @test "with -o listen=none the cluster works, and no broker opens a port, even after a restart" {
-    start_kafkafs --wait -o listen=none
+    start_kafkafs -o listen=none
     topic t '{"0":[1,2,3]}'
     kill_broker 1
     start_broker 1

@@ -9,9 +9,12 @@ setup() {
     settle
 }
 
-@test "a path that misses Kafka's by a letter is created, with a warning that names the right one" {
-    for pair in broker:brokers config/topic:config/topics admin/delete-topic:admin/delete_topics configs:config \
-        brokers/topics/t/partition:brokers/topics/t/partitions; do
+@test "a path that misses Kafka's by a letter gets a line that names the right one" {
+    for pair in config/topic:config/topics admin/delete-topic:admin/delete_topics brokers/topics/t/partition:brokers/topics/t/partitions; do
+        refused "$EPERM" mkdir "${pair%:*}"
+        reason "; did you mean ${pair#*:}?"
+    done
+    for pair in broker:brokers configs:config; do # Outside Kafka's znodes, any name may be meant.
         begin_command
         mkdir "${pair%:*}"
         reason "WARN /${pair%:*}: Kafka ignores this node; did you mean ${pair#*:}?"

@@ -355,7 +355,7 @@ creates_with_one_answer() {
     [[ $(timeout 30 ls "$I/config/topics") != *a* ]]
     [ ! -e "$I/config/topics/a" ]
     enter y
-    asked 2 '*does not exist*'
+    until_says '*ENOENT /config/topics/a: topic a does not exist*' cat "$I/.state/errors"
 }
 
 @test "waiting moves start while the cancel of all moves waits for its answer" {
@@ -392,10 +392,10 @@ creates_with_one_answer() {
     is "$(config orders)$(ls "$M/brokers/topics")" orders
 }
 
-@test "with --wait, a write that got a yes returns when its work is done" {
+@test "a write that got a yes returns when its work is done" {
     release_directory
     open_terminal
-    interact "--wait $C"
+    interact "$C"
     enter 'mkdir admin/delete_topics/orders; echo $? brokers/topics/*'
     asked 1 '*'
     enter n

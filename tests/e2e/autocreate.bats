@@ -77,7 +77,7 @@ print(*[t['ErrorCode'] for t in b.ask('Metadata', 12, Topics=by_id, AllowAutoTop
     start
     topic old.name '{"0":[1]}'
     mkdir brokers/topics/unfinished
-    echo flush.ms=5 >config/topics/a.b
+    store_config topics/a.b flush.ms=5
     settle
     is "$(ask 2 old.name 'bad name' old_name a.b a_b a.b unfinished last)" \
         "0 $INVALID_TOPIC $INVALID_TOPIC $NO_LEADER $INVALID_TOPIC $NO_LEADER $NO_LEADER"

@@ -76,7 +76,7 @@ capped() (
 
 @test "a cluster at the root is used unless it is empty, and the others are named" {
     { cat "$TREE"; below /prod; } >both
-    run -1 "$KAFKAFS" --ch both
+    run -1 "$KAFKAFS" --check both
     [[ $output == *"several Kafka clusters (/ /prod): using the one at /"* ]]
     { printf '%s\n' / /brokers /brokers/ids; below /prod; } >leftover
     no_cluster "several Kafka clusters (/ /prod)" leftover

@@ -206,7 +206,7 @@ takes_a_count() {
 # left_over TOPIC LINE...: another mount has written this config.
 left_over() {
     mount_with
-    printf '%s\n' "${@:2}" >"config/topics/$1"
+    store_config "topics/$1" "${@:2}"
     mount_with -o confirm
 }
 KEEPS='*keeps retention.ms=1000 (1 second) from the existing config/topics/t, and can lose messages*'
@@ -231,18 +231,18 @@ KEEPS='*keeps retention.ms=1000 (1 second) from the existing config/topics/t, an
     topic t '{"0":[1]}'
     left_over u retention.ms=1000
     put_line brokers/topics/u '{"partitions":1,"config":{}}'
-    put_line config/topics/v '{"version":1,"config":{"retention.ms":"1000"}}'
-    echo cleanup.policy=compact >>config/topics/v
+    store_config topics/v retention.ms=1000 cleanup.policy=compact
     topic v '{"0":[1]}'
     holds
 }
 
 @test "writing one key does not vouch for the others" {
     left_over t retention.ms=1000
+    mkdir brokers/topics/t
     echo segment.ms=900000 >>config/topics/t
-    held "$KEEPS" "topic t '{\"0\":[1]}'"
+    held "$KEEPS" 'mkdir -p brokers/topics/t/partitions/0'
     echo retention.ms=1000 >>config/topics/t
-    topic t '{"0":[1]}'
+    mkdir -p brokers/topics/t/partitions/0
 }
 
 @test "a confirmation fails if the inherited config has changed" {

@@ -189,7 +189,7 @@ needs_overlay() {
     # shellcheck disable=SC2016
     run_test 1 'kafkafs_start
         for topic in first second; do
-            kafkafs_start --wait default.replication.factor=3
+            kafkafs_start default.replication.factor=3
             mkdir -p "$KAFKAFS_MOUNT/brokers/topics/$topic/partitions/0"
             rm "$KAFKAFS_MOUNT/brokers/ids/3"
             mkdir "$KAFKAFS_MOUNT/admin/delete_topics/$topic"
@@ -201,11 +201,11 @@ needs_overlay() {
 
 @test "kafkafs_stop names a file that it cannot read, and fails neither for a problem nor for that table" {
     # shellcheck disable=SC2016
-    run_test 0 'kafkafs_start --wait
+    run_test 0 'kafkafs_start
         rm "$KAFKAFS_MOUNT"/brokers/ids/*
         kafkafs_stop
         kafkafs_start
-        timeout() { [[ $3 == */errors ]] || return 124; }
+        timeout() { [[ $3 != */problems ]] || return 124; }
         kafkafs_stop >"$BATS_TEST_TMPDIR/said"
         grep -e "^--- .*/problems cannot be read" "$BATS_TEST_TMPDIR/said"
         grep "has not responded" "$BATS_TEST_TMPDIR/said"'
@@ -244,9 +244,9 @@ needs_overlay() {
     nothing_is_left
 }
 
-@test "kafkafs_start takes --wait=strict, and works without ports" {
+@test "kafkafs_start takes --wait=none, and works without ports" {
     # shellcheck disable=SC2016 # The inner test expands them.
-    run_test 0 'kafkafs_start --wait=strict -- -o listen=none
+    run_test 0 'kafkafs_start --wait=none -- -o listen=none
         [ -z "$KAFKAFS_BOOTSTRAP" ]
         run mkdir "$KAFKAFS_MOUNT/admin/delete_topics/typo"
         [ "$status" = 1 ]'

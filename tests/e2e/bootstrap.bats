@@ -232,7 +232,7 @@ recreate() {
     refused "$EPERM" rmdir brokers/topics/new
 }
 
-@test "each way to mark a topic sends one request, and a list reports each failure" {
+@test "each way to mark a topic sends one request, and a list with missing topics reports each and sends none" {
     writable
     for t in a b c d; do topic $t '{"0":[1]}'; done
     touch admin/delete_topics/a
@@ -243,11 +243,11 @@ recreate() {
     refused "$ENOENT" put admin/delete_topics/.data '{"version":1,"topics":["x","d","y"]}'
     grep 'topic x does not exist' .state/errors
     reason 'topic y does not exist'
-    is "$(ls brokers/topics)" orders
+    is "$(sent DeleteTopics) $(ls brokers/topics | xargs)" '3 d orders'
 }
 
 @test "a write without an answer is not repeated, but a throttled one is" {
-    writable
+    writable --wait=none # The wait for a deletion sends CreateTopics too.
     touch "$P/hangup.IncrementalAlterConfigs" "$P"/throttle.{Create,Delete}Topics
     refused "$ETIMEDOUT" append config/topics/orders segment.ms=900000
     reason 'the outcome is unknown'
@@ -541,11 +541,11 @@ assert size(9) != '0\n'
 END
 }
 
-@test "a notification for a missing topic gets a warning, but not one for a topic that is newer than the last poll" {
+@test "a notification for a missing topic is refused, but not one for a topic that is newer than the last poll" {
     writable
     other "echo '{\"partitions\":1}' >brokers/topics/recent"
     put_line config/changes/config_change_ '{"version":2,"entity_path":"topics/recent"}'
-    put_line config/changes/config_change_ '{"version":2,"entity_path":"topics/ordres"}'
+    refused "$ENOENT" put_line config/changes/config_change_ '{"version":2,"entity_path":"topics/ordres"}'
     reason 'did you mean orders?'
     is "$(grep -c 'does not exist' .state/errors)" 1
 }

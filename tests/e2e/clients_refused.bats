@@ -72,6 +72,7 @@ assert [result["ErrorCode"] for result in r["Results"]] == [42, 0], r'
 
 @test "-o raw stores such values, and they block no other change" {
     start_kafkafs -o raw
+    topic t '{"0":[1]}'
     echo '{"version":1,"config":{"producer_byte_rate":"-1"}}' >"$M/config/clients/x"
     echo '{"version":1,"config":{"remote.storage.enable":"true"}}' >"$M/config/topics/t"
     mkdir -p "$M/kafka-acl/Cluster"

@@ -17,7 +17,8 @@ wrong() {
 @test "-h and -V" {
     run -0 "$KAFKAFS" -h
     # examples come first, and `.state`, which no listing shows
-    [[ ${lines[0]} == *"kafkafs --wait --brokers=3 "* && ${output%%usage:*} == *.state* ]]
+    [[ ${lines[0]} == *"kafkafs --brokers=3 "* && ${output%%usage:*} == *.state* ]]
+    [[ ${output%%usage:*} == *brokers/topics/orders*delete_topics/orders*umount* ]]
     [[ $output == *SOURCE*MOUNTPOINT* ]]
     [[ $output == *--brokers* ]]
     run -0 "$KAFKAFS" -V
@@ -31,7 +32,7 @@ wrong() {
 @test "--help fits on a screen, and --help=all adds the rest" {
     "$KAFKAFS" --help >"$W/common"
     "$KAFKAFS" --help=all >"$W/all"
-    [ "$(wc -l <"$W/common")" -le 42 ]
+    [ "$(wc -l <"$W/common")" -le 43 ]
     run -1 grep -E '.{81}' "$W/common" "$W/all"
     # Only the pointer to the full help is missing from the full help.
     [[ $(grep -vxFf "$W/all" "$W/common") == 'See `kafkafs --help=all` '* ]]

@@ -66,16 +66,13 @@ topic_key() { echo "$(sed -n "s/^$2=//p" "$M/.state/brokers/$1/config/topics/t")
 }
 
 @test "a read-only key in the tree is ignored and said, and stays" {
-    stop_kafkafs
-    start_kafkafs -o raw
-    put "$M/config/brokers/1" '{"version":1,"config":{"broker.rack":"r9"}}'
-    stop_kafkafs
-    start_kafkafs
-    echo num.io.threads=4 >>"$M/config/brokers/1"
+    remount_with -o raw
+    config 1 '{"broker.rack":"r9","num.io.threads":"4"}'
     notify brokers/1
     is "$(broker 1 broker.rack)" " DEFAULT_CONFIG"
     is "$(broker 1 num.io.threads)" "4 DYNAMIC_BROKER_CONFIG"
     grep -q 'broker 1: broker.rack: is read-only' "$M/.state/errors"
+    remount_with
     echo broker.rack= >>"$M/config/brokers/1"
     is "$(jq -c .config "$M/config/brokers/1")" '{"num.io.threads":"4"}'
 }
@@ -102,6 +99,9 @@ topic_key() { echo "$(sed -n "s/^$2=//p" "$M/.state/brokers/$1/config/topics/t")
 }
 
 @test "a running thread pool is halved or doubled at most" {
+    refused "$EINVAL" config 1 '{"num.io.threads":"64"}'
+    [ ! -e "$M/config/brokers/1" ]
+    remount_with -o raw
     config 1 '{"num.io.threads":"64"}'
     notify brokers/1
     is "$(broker 1 num.io.threads | cut -d' ' -f1)" 2
@@ -109,6 +109,7 @@ topic_key() { echo "$(sed -n "s/^$2=//p" "$M/.state/brokers/$1/config/topics/t")
 }
 
 @test "a change that cannot be is refused as a whole, and keeps others out until it is mended" {
+    remount_with -o raw
     config 1 '{"num.io.threads":"64","log.retention.ms":"7000","max.connections":"5"}'
     notify brokers/1
     is "$(broker 1 max.connections)" "2147483647 DYNAMIC_BROKER_CONFIG"
@@ -118,7 +119,7 @@ topic_key() { echo "$(sed -n "s/^$2=//p" "$M/.state/brokers/$1/config/topics/t")
     notify 'brokers/<default>'
     is "$(broker 1 min.insync.replicas)" "1 DYNAMIC_DEFAULT_BROKER_CONFIG"
     is "$(broker 2 min.insync.replicas)" "3 DYNAMIC_DEFAULT_BROKER_CONFIG"
-    echo num.io.threads=4 >>"$M/config/brokers/1"
+    config 1 '{"num.io.threads":"4","log.retention.ms":"7000","max.connections":"5"}'
     notify brokers/1
     is "$(broker 1 max.connections)" "5 DYNAMIC_BROKER_CONFIG"
     is "$(broker 1 min.insync.replicas)" "3 DYNAMIC_DEFAULT_BROKER_CONFIG"
@@ -126,6 +127,7 @@ topic_key() { echo "$(sed -n "s/^$2=//p" "$M/.state/brokers/$1/config/topics/t")
 }
 
 @test "defaults of the logs that forbid each other are refused, and a topic keeps what it has" {
+    remount_with -o raw
     config '<default>' '{"log.local.retention.ms":"86400000","max.connections":"7"}'
     notify 'brokers/<default>'
     is "$(topic_key 1 local.retention.ms)" "86400000 DYNAMIC_DEFAULT_BROKER_CONFIG"
@@ -137,6 +139,7 @@ topic_key() { echo "$(sed -n "s/^$2=//p" "$M/.state/brokers/$1/config/topics/t")
 }
 
 @test "a listener has network threads of its own" {
+    remount_with -o raw
     config 1 '{"listener.name.plaintext.num.network.threads":"6","num.network.threads":"64"}'
     notify brokers/1
     is "$(broker 1 num.network.threads)" "64 DYNAMIC_BROKER_CONFIG"
@@ -175,6 +178,7 @@ topic_key() { echo "$(sed -n "s/^$2=//p" "$M/.state/brokers/$1/config/topics/t")
 }
 
 @test "unclean election waits for the notification, and is not allowed by a change that is refused" {
+    remount_with -o raw
     topic u '{"0":[2,3]}'
     settle
     config 1 '{"unclean.leader.election.enable":"true"}'

@@ -118,8 +118,7 @@ P
     put_line "$N/config_change_9999999999" "$change"
     settle
     echo retention.ms=17 >"$M/config/topics/t"
-    put_line "$N/config_change_500" "$change"
-    settle
+    refused "$EINVAL" put_line "$N/config_change_500" "$change"
     is "$(effective 1 retention.ms)" 604800000
     high=$(sed -n 's/.*broker 1: notification ignored, .*; remove \([^ ]*\), then mount again or restart the broker.*/\1/p' "$M/.state/errors")
     prefix=$(sed -n 's/.*broker 1: notification ignored, .*; or write it to \([^ ]*\) without a number.*/\1/p' "$M/.state/errors")
@@ -133,12 +132,13 @@ P
 }
 
 @test "an entity that does not exist, or exists no more, is nothing; the next one is handled" {
+    remount_with -o raw
     notify topics/nosuch
     notify clients/nobody
     notify users/nobody/clients/none
     notify brokers/77
     notify ips/10.9.8.7
-    echo retention.ms=16 >"$M/config/topics/t"
+    store_config topics/t retention.ms=16
     notify topics/t
     is "$(effective 1 retention.ms)" 16
     is "$(grep -c 'notification skipped' "$M/.state/errors")" 0
@@ -166,29 +166,28 @@ P
 
 missing_topics() { sed -n 's/.* WARN .*\(topic .* does not exist\)/\1/p' "$M/.state/errors"; }
 
-@test "a notification for a missing topic is stored, and gets one warning with the nearest name" {
+@test "a notification for a missing topic is refused, with the nearest name" {
     long=$(printf 'long.%.0s' {1..40})
     topic orders '{"0":[1]}'
     topic "${long}name" '{"0":[1]}'
     notify topics/orders
     notify clients/ordres
-    notify topics/ordres
-    grep -r topics/ordres "$N"
+    refused "$ENOENT" note '{"version":2,"entity_path":"topics/ordres"}'
+    run -1 grep -r topics/ordres "$N"
     echo '{"version":1,"entity_type":"topics","entity_name":"Orders"}' >"$W/note"
-    cp "$W/note" "$N/config_change_"
-    notify "topics/${long}nme"
-    notify topics/payments
-    is "$(missing_topics)" "topic ordres does not exist, so this notification has no effect; did you mean orders?
-topic Orders does not exist, so this notification has no effect; did you mean orders?
-topic ${long}nme does not exist, so this notification has no effect; did you mean ${long}name?
-topic payments does not exist, so this notification has no effect"
+    refused "$ENOENT" cp "$W/note" "$N/config_change_"
+    for name in "${long}nme" payments; do refused "$ENOENT" note "{\"version\":2,\"entity_path\":\"topics/$name\"}"; done
+    is "$(missing_topics)" "topic ordres does not exist; did you mean orders?
+topic Orders does not exist; did you mean orders?
+topic ${long}nme does not exist; did you mean ${long}name?
+topic payments does not exist"
 }
 
 @test "the notification that kafkafs adds gets one warning, unless the config is removed or comes with its topic" {
     for option in notify guard; do
         stop_kafkafs
         start_kafkafs -o "$option"
-        echo segment.ms=100000 >"$M/config/topics/tt"
+        store_config topics/tt segment.ms=100000
         rm "$M/config/topics/tt"
         put_line "$M/brokers/topics/$option" '{"partitions":1,"config":{"retention.ms":"-1"}}'
         settle

@@ -52,6 +52,8 @@ LEVELS=('users/u/clients/c' 'users/u/clients/<default>' users/u 'users/<default>
     is "$(in_force a+b@c c) $(in_force 'a b' c) $(in_force a+b c) $(in_force 100% c) $(in_force x=%41 c)" '2 3 1 4 5'
     refused "$ENOENT" in_force y%2F c  # also the encoding of y/
     refused "$ENOENT" in_force z=%41 c # both readings have a quota
+    refused "$EINVAL" store_config clients/p+q producer_byte_rate=9
+    remount_with -o raw
     quota clients/p+q 9
     is "$(ls "$M/.state/brokers/1/quotas/u")" p%20q
 }

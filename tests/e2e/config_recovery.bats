@@ -104,6 +104,7 @@ expire() {
 }
 
 @test "clearing the throttle of a deleted topic neither recreates it nor blocks later changes" {
+    remount_with -o raw
     apply topics/t '{"leader.replication.throttled.replicas":"*"}'
     delete_topic t
     settle

@@ -159,8 +159,7 @@ throttled() { cat "$M/.state/brokers/$1/throttled/$2/t" 2>/dev/null || true; }
     delete_topic t
     settle
     gone t
-    unchanged notify topics/t
-    echo segment.bytes=2222 >"$F"
+    store_config topics/t segment.bytes=2222
     topic t '{"0":[1,2]}'
     settle
     for b in 1 2; do is "$(effective $b retention.ms) $(effective $b segment.bytes)" "604800000 2222"; done

@@ -330,7 +330,7 @@ assert gone["ErrorCode"] == 0, gone' "$(field brokers/ids/1 .port)"
 
 @test "a confirmed throttle reports to its confirmation, and not to the held call, which has ended" {
     local rate
-    remount -o wait=strict,confirm=all
+    remount -o confirm=all
     echo paused >.state/brokers/3/replication
     held '*' 'plan t 0 1,3 >admin/reassign_partitions'
     confirm "$ID"

@@ -67,6 +67,7 @@ reelect() {
     [ ! -e "$M/admin/reassign_partitions" ]
     jq -cn '{version: 1, partitions: [("ghost\(range(6000))", "t") | {topic: ., partition: 0, replicas: [3]}]}' \
         >"$W/request"
+    remount_with -o raw
     cat "$W/request" >"$M/admin/reassign_partitions"
     settle
     is "$(assigned t 0)" 3

@@ -50,6 +50,7 @@ load ../lib/mount
 }
 
 @test "the request for an unknown topic vanishes, and is said" {
+    remount_with -o raw
     touch "$M/admin/delete_topics/ghost"
     settle
     [ ! -e "$M/admin/delete_topics/ghost" ]

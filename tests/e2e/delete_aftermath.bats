@@ -20,7 +20,7 @@ renamed() {
 
 @test "enabling deletion does not carry out requests made while it was disabled" {
     configure_brokers delete.topic.enable=false
-    start_kafkafs
+    start_kafkafs -o raw
     topic t '{"0":[1,2]}'
     settle
     delete_topic t

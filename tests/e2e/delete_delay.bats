@@ -5,7 +5,7 @@ setup() { :; }
 
 @test "deletion disabled: the request vanishes, the topic stays, also for the next controller" {
     new_cluster delete.topic.enable=false
-    start_kafkafs
+    start_kafkafs -o raw
     topic keep '{"0":[1,2]}'
     settle
     delete_topic keep

@@ -4,6 +4,7 @@ load ../lib/mount
 all() { for b in 1 2 3; do "$1" $b; done; }
 
 @test "partition nodes, or the whole topic node, are gone already" {
+    remount_with -o raw
     topic t '{"0":[1,2],"1":[2,3]}'
     topic u '{"0":[1]}'
     put_line "$M/config/topics/u" '{"version":1,"config":{}}'
@@ -39,6 +40,7 @@ all() { for b in 1 2 3; do "$1" $b; done; }
 }
 
 @test "partitions added to a topic that is being deleted are taken back" {
+    remount_with -o raw
     topic t '{"0":[1,3]}'
     settle
     kill_broker 3

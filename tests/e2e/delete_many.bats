@@ -23,14 +23,12 @@ nothing_marked() { is "$(ls -A "$M/admin/delete_topics" 2>&1)" ""; }
     [ ! -e "$M/admin/delete_topics/.data" ]
 }
 
-@test "an unknown topic among them is treated as with a request of its own" {
+@test "an unknown topic among them stops all deletions" {
     topic a '{"0":[1,2]}'
     settle
-    marks '{"version":1,"topics":["ghost","a"]}'
-    settle
-    gone a
+    refused "$ENOENT" marks '{"version":1,"topics":["ghost","a"]}'
+    is "$(replicas_on_disk a)" '1/a-0 2/a-0'
     nothing_marked
-    grep -q '/admin/delete_topics/ghost: the topic does not exist' "$M/.state/errors"
 }
 
 @test "what is wrong is refused as a whole, with the reason" {

@@ -4,6 +4,7 @@ load ../lib/mount
 E() { echo "$M/admin/preferred_replica_election"; }
 
 @test "preferred election moves the leader back, and the request goes" {
+    remount_with -o raw
     topic t '{"0":[2,1],"1":[1,2]}'
     settle
     kill_broker 2
@@ -17,13 +18,13 @@ E() { echo "$M/admin/preferred_replica_election"; }
     grep -q ghost "$M/.state/errors"
 }
 
-@test "the preferred replica is out of sync: nothing changes, the request goes" {
+@test "the preferred replica is out of sync: the write fails, nothing changes, the request goes" {
     topic t '{"0":[2,1]}'
     settle
     kill_broker 2
     state=$(cat "$M/brokers/topics/t/partitions/0/state")
-    put_line "$(E)" '{"version":1,"partitions":[{"topic":"t","partition":0}]}'
-    settle
+    refused "$EINVAL" put_line "$(E)" '{"version":1,"partitions":[{"topic":"t","partition":0}]}'
+    reason 'has skipped t-0: its preferred replica is not online or not in sync'
     is "$(cat "$M/brokers/topics/t/partitions/0/state")" "$state"
     [ ! -e "$(E)" ]
 }

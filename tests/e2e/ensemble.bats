@@ -113,7 +113,7 @@ events() {
 }
 
 @test "-o write: settled waits for the cluster's controller, unless it cannot go on" {
-    mount_ensemble -o write
+    mount_ensemble -o write,wait=none
     mkdir "$M/admin/delete_topics/orders"
     settle # broker 2 is not there
     zk create /brokers/ids/2 '{}'
@@ -322,8 +322,8 @@ LIST
     zk back # or the unmount waits for the write's timeout
 }
 
-@test "a notification for a missing topic gets a warning" {
+@test "a notification for a missing topic is refused" {
     mount_ensemble -o write
-    put_line "$M/config/changes/config_change_" '{"version":2,"entity_path":"topics/ordres"}'
+    refused "$ENOENT" put_line "$M/config/changes/config_change_" '{"version":2,"entity_path":"topics/ordres"}'
     reason 'did you mean orders?'
 }

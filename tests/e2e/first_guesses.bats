@@ -162,8 +162,8 @@ warned() { sed -n 's|.* WARN /brokers/topics/\([^:]*\): nothing was created.*|\1
     is "$(warned)" bare
 }
 
-@test "--run prints the warning at its end" {
-    run -0 "$KAFKAFS" -o write --run "$C" -- mkdir brokers/topics/bare
+@test "--run prints the warning at its end, and fails" {
+    run -1 "$KAFKAFS" -o write --run "$C" -- mkdir brokers/topics/bare
     is "$(grep -c 'WARN /brokers/topics/bare: .* mkdir -p brokers/topics/bare/partitions/0$' <<<"$output")" 1
 }
 

@@ -215,7 +215,7 @@ old_backup() {
 
     for name in u v w; do topic $name '{"0":[1]}'; done
     stop_kafkafs
-    start_kafkafs -o guard --wait
+    start_kafkafs -o guard
     cd "$M/admin/delete_topics" || return
     busybox mkdir t
     busybox touch u
@@ -224,14 +224,10 @@ old_backup() {
     is "$(ls "$M/brokers/topics")" ''
 }
 
-@test "control: without the guard a restored copy deletes topics" {
+@test "control: without the guard, a copy of the markers by name deletes their topics" {
     needs_root 'act as another user'
     old_backup noguard
-    # cp looks at each marker after making it, so the deletion must not remove it yet.
-    echo paused >mnt/.state/brokers/1/deletion
-    cp -r backup/admin mnt
-    echo running >mnt/.state/brokers/1/deletion
-    settle
+    cp -r backup/admin/delete_topics/* mnt/admin/delete_topics
     gone dir
     gone file
 }

@@ -1,4 +1,4 @@
-# A fault that a hosted broker warns of shows in .state/tables/problems while it lasts, and fails a strict write.
+# A fault that a hosted broker warns of shows in .state/tables/problems while it lasts, and fails a write.
 # shellcheck disable=SC2030,SC2031 # Each test has its own cluster in C.
 load ../lib/mount
 
@@ -26,6 +26,12 @@ notify() { put_line "config/changes/config_change_${2-}" "{\"version\":2,\"entit
 append() { printf '%s\n' "${@:2}" | exact_dd bs=4096 iflag=fullblock oflag=append conv=notrunc "of=config/$1"; }
 # store ENTITY KEY VALUE: writes a document, for a mount with -o raw.
 store() { put "config/$1" "{\"version\":1,\"config\":{\"$2\":\"$3\"}}"; }
+# pending_threads BROKER: stores a number of threads that was valid when it was written, but that the broker will refuse.
+pending_threads() {
+    append "brokers/$1" num.io.threads=16
+    append 'brokers/<default>' num.io.threads=4
+    notify 'brokers/<default>'
+}
 # inject STRACE_ARGUMENT...: makes system calls of the daemon fail, until `heal`.
 inject() {
     needs_ptrace
@@ -43,63 +49,47 @@ heal() {
 # ---- configs ---------------------------------------------------------------------------------------------------------
 
 @test "a refused config fails its notification, and blocks later defaults until it is repaired" {
-    start --wait=strict
-    append brokers/2 num.io.threads=64
+    start
+    pending_threads 2
     rows 'note config-pending brokers/2'
     refused "$EINVAL" notify brokers/2
     reason 'stays stored, but broker 2 has refused the stored config of brokers/2 (num.io.threads'
     grep num.io.threads config/brokers/2
     rows 'warning config-refused 2'
     notify 'brokers/<default>' # Nothing of this entity is dropped yet.
-    append 'brokers/<default>' log.retention.ms=5000
-    refused "$EINVAL" notify 'brokers/<default>'
-    grep 'config-refused 2 .*brokers/2 (num.io.threads.*brokers/<default> (num.io.threads' .state/tables/problems
-    append brokers/2 num.io.threads=9
+    refused "$EINVAL" append 'brokers/<default>' log.retention.ms=5000
+    reason 'broker 2 rejects it: num.io.threads'
+    append brokers/2 num.io.threads=5
     rows 'warning config-refused 2' 'note config-pending brokers/2'
     notify brokers/2
     rows
 }
 
-@test "each way to write a config fails, and only with --wait=strict" {
-    start --wait=strict -o notify
+@test "a config that a running broker would refuse is not stored, however it is written" {
+    start -o notify
     refused "$EINVAL" append brokers/1 num.io.threads=64
-    refused "$EINVAL" append brokers/1 num.io.threads=64
-    refused "$EINVAL" append brokers/2 log.retention.ms=5000 num.io.threads=64
-    append brokers/2 num.io.threads=65 num.io.threads=16 # The last line repairs the first.
     echo num.io.threads=64 | tee "$W/file" >draft
     refused "$EINVAL" exact_dd "if=$W/file" of=config/brokers/3
-    run -1 mv draft config/brokers/3
-    [ ! -e draft ]
-    append brokers/2 num.io.threads=32
+    refused "$EINVAL" mv draft config/brokers/3
+    append brokers/2 num.io.threads=16 num.io.threads=32
     refused "$EINVAL" rm config/brokers/2 # It cannot go back to 8 threads at once.
-    [ ! -e config/brokers/2 ]
-    rows 'warning config-refused '{1,2,3}
-    rm config/brokers/1
-    kill_broker 2
-    rows 'warning broker-down 2' 'warning config-refused 3'
-    start_broker 2
-    remount --wait -o notify # A broker that starts can have any number of threads.
-    rows
-    append 'brokers/<default>' num.io.threads=64
-    rows 'warning config-refused '{1,2}
-    remount --wait=strict -o guard
-    refused "$EINVAL" append brokers/1 num.io.threads=1
+    is "$(ls config/brokers)" 2
     rows
 }
 
 @test "a throttle that a broker refuses fails the write that sets it" {
-    start --wait=strict -o notify
+    start
     topic t '{"0":[1]}'
     echo paused >.state/brokers/2/replication
     echo 1M >.state/admin/throttle
     put_line admin/reassign_partitions '{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[2]}]}'
     echo 2M >.state/admin/throttle
-    refused "$EINVAL" append brokers/1 num.io.threads=64
+    pending_threads 1
     refused "$EINVAL" put_line .state/admin/throttle 3M
 }
 
-@test "a notification that is ignored for its number fails a strict write" {
-    start --wait=strict
+@test "a notification that is ignored for its number fails a write" {
+    start
     notify clients/c 0000000500
     append clients/c producer_byte_rate=1000
     refused "$EINVAL" notify clients/c 0000000007
@@ -110,25 +100,26 @@ heal() {
 }
 
 @test "a write does not fail for what another writer's config causes" {
-    start --wait=strict -o notify
-    for i in {1..40}; do append brokers/1 "num.io.threads=$((100 + i))" && echo accepted; done >"$W/bad" 2>&1 &
+    start
+    pending_threads 1
+    for i in {1..40}; do notify brokers/1 && echo accepted; done >"$W/bad" 2>&1 &
     writer=$!
     for i in {1..40}; do
         append brokers/2 "log.retention.ms=$i"
-        append clients/c "producer_byte_rate=$i"
+        notify brokers/2
     done
     wait $writer || true
     is "$(grep -c "$EINVAL" "$W/bad")" 40
 }
 
 @test "refused topics and quotas end when they are accepted or gone, and no password is shown" {
-    start --wait -o raw
+    start -o raw
     topic t '{"0":[1]}'
     topic u '{"0":[1]}'
     for entity in topics/t topics/u; do store $entity retention.ms soon; done
     store clients/c producer_byte_rate much
     store brokers/3 listener.name.a.ssl.key.password hunter2
-    remount --wait=strict
+    remount
     grep '^warning config-refused 1 .*clients/c .*producer_byte_rate.*topics/t .*retention.ms.*topics/u' .state/tables/problems
     grep '^warning config-refused 3 .*brokers/3 .*ssl.key.password' .state/tables/problems
     run -1 grep hunter2 .state/{tables/problems,status,errors}
@@ -145,7 +136,7 @@ heal() {
 
 @test "config-pending names brokers and quotas, also removed ones, and an ignore file can too" {
     printf 'config-pending %s\n' 'brokers/<default>' 'users/*' >"$W/ignored"
-    start --wait -o "ignore=$W/ignored"
+    start -o "ignore=$W/ignored"
     append clients/old producer_byte_rate=1
     notify clients/old
     rm config/clients/old
@@ -163,9 +154,9 @@ heal() {
 # ---- the store -------------------------------------------------------------------------------------------------------
 
 # The write waits for a broker's disk, while the store is removed.
-# write_while_store_fails OPTION: sets `status` to the outcome of a deletion.
+# write_while_store_fails: sets `status` to the outcome of a deletion.
 write_while_store_fails() {
-    start "$1"
+    start
     topic t '{"0":[1]}'
     inject -P "$D/1" -e trace=fsync -e inject=fsync:delay_enter=600s
     delete_topic t 2>"$W/said" 3>&- &
@@ -177,16 +168,11 @@ write_while_store_fails() {
     wait $writer || status=$?
 }
 
-@test "a strict write fails if the store fails while it waits" {
-    write_while_store_fails --wait=strict
+@test "a write fails if the store fails while it waits" {
+    write_while_store_fails
     is $status 1
     grep 'Input/output error' "$W/said"
     grep 'EIO /admin/delete_topics/t: the change stays stored' .state/errors
-}
-
-@test "control: with plain --wait, that write succeeds" {
-    write_while_store_fails --wait
-    is $status 0
 }
 
 @test "a full store fails the write whose work does not fit, but not the deletion of another topic" {
@@ -194,7 +180,7 @@ write_while_store_fails() {
     mkdir "$C/metadata"
     mount -t tmpfs -o size=8m,mode=700 none "$C/metadata"
     MOUNTED=$C/metadata
-    start --wait=strict
+    start
     topic t '{"0":[1]}'
     run ! cp /dev/zero "$C/metadata/filler"
     refused 'Input/output error' put_line brokers/topics/large '{"partitions":3000}'
@@ -215,14 +201,14 @@ doom() {
 
 @test "a -delete directory that cannot be removed is a leftover, also after restarts, until its repair" {
     needs_root 'mount a disk'
-    start --wait -o notify
+    start -o notify
     doom waiting 600000
     doom t 600000
     rows
     mkdir "$DOOMED/inner"
     mount -t tmpfs none "$DOOMED/inner"
     MOUNTED=$DOOMED/inner
-    for restart in 'start_broker 1' 'remount --wait -o notify'; do
+    for restart in 'start_broker 1' 'remount -o notify'; do
         kill_broker 1
         $restart
         rows 'warning metadata -'
@@ -236,7 +222,7 @@ doom() {
 }
 
 @test "a delayed removal that fails is reported, and EIO takes the log dir offline" {
-    start --wait -o notify
+    start -o notify
     inject -e trace=unlinkat -e inject=unlinkat:error=EPERM
     doom t 1
     until_says '*cannot remove this directory*' cat .state/errors
@@ -261,7 +247,7 @@ doom() {
 # ---- brokers ---------------------------------------------------------------------------------------------------------
 
 @test "a broker without a port does not respond, unless no broker listens" {
-    start --wait
+    start
     kill_broker 2
     inject -e trace=bind,listen -e inject=bind,listen:error=EADDRNOTAVAIL
     start_broker 2
@@ -277,7 +263,7 @@ doom() {
 @test "a properties file without a broker is a problem until it is repaired or removed" {
     D=$W/other broker_file 2 >"$C/twin.properties"
     echo broker.id=four >"$C/typo.properties"
-    start --wait
+    start
     grep '^warning broker-file-unused - .*twin.properties: broker.id 2 is already used' .state/tables/problems
     rm "$C/twin.properties"
     grep '^warning broker-file-unused - .*typo.properties' .state/tables/problems
@@ -287,7 +273,7 @@ doom() {
 }
 
 @test "log dirs whose locations could not be saved are a problem until a later start saves them" {
-    start --wait
+    start
     rm "$C/metadata/brokers"
     mkdir "$C/metadata/brokers"
     mkdir "$D/4"
@@ -303,7 +289,7 @@ doom() {
 }
 
 @test "a log dir that is removed, and a broker that fails for it, are problems until the broker starts again" {
-    start --wait
+    start
     topic t '{"0":[1,2]}'
     mv "$D/2" "$D/away"
     settle
@@ -314,7 +300,7 @@ doom() {
 }
 
 @test "without -o adopt, a move of a partition with a segment file does not wait for a real cluster" {
-    start --wait
+    start
     topic t '{"0":[1]}'
     echo bytes >"$D/1/t-0/00000000000000000000.log"
     echo paused >.state/brokers/2/replication
@@ -326,7 +312,7 @@ doom() {
 # ---- the controller --------------------------------------------------------------------------------------------------
 
 @test "a partition or plan that the controller cannot use is a problem" {
-    start --wait -o raw
+    start -o raw
     for replicas in '[]' '[2,2]'; do
         topic t "{\"0\":[1],\"1\":$replicas}"
         rows 'warning metadata -'

@@ -123,7 +123,7 @@ DEFAULT=604800000
     start_kafkafs
     create_with_retention 1000
     remove_znode
-    echo retention.ms=2000 >"$M/config/topics/t"
+    store_config topics/t retention.ms=2000
     create '{"partitions":2,"replication_factor":3}'
     is "$(retentions)" '2000 2000 2000'
     remove_znode
@@ -136,7 +136,7 @@ DEFAULT=604800000
     start_kafkafs
     create_with_retention 1000
     remove_znode
-    echo retention.ms=2000 >"$M/config/topics/t"
+    store_config topics/t retention.ms=2000
     create '{"version":1,"partitions":{"0":[1],"1":[2]}}'
     is "$(retentions)" "2000 2000 $DEFAULT"
     echo retention.ms=3000 >"$M/config/topics/t"

@@ -196,9 +196,8 @@ reassign() { # reassign T P REPLICAS
     grep -q '1 reassignments (first: t-0) are paused' "$M/.state/errors"
     is "$(grep move-stuck "$M/.state/tables/problems" | cut -d: -f1)" 'warning move-stuck t 1 move waits for the real cluster'
     is "$(jq -c '.partitions[0].replicas' "$M/admin/reassign_partitions")" "[2]" # the real cluster's
-    rm "$M/admin/reassign_partitions"
-    reassign u 0 2
-    settle
+    refused "$EINVAL" rm "$M/admin/reassign_partitions" # Nor can it be moved back.
+    refused "$EINVAL" reassign u 0 2
     [ ! -e "$M/admin/reassign_partitions" ]
     reason "u-0 was skipped: its logs hold messages"
     is "$(replicas_on_disk u)" 1/u-0
@@ -224,8 +223,7 @@ reassign() { # reassign T P REPLICAS
     mkdir "$D/1"
     start_kafkafs -o adopt
     grep -q 'ENOENT /brokers/ids/1: .* is a disk not mounted' "$M/.state/errors"
-    reassign u 0 3
-    settle
+    refused "$EINVAL" reassign u 0 3
     reason "u-0 was skipped: its logs hold messages"
     kill_broker 2
     start_broker 2
@@ -263,8 +261,7 @@ reassign() { # reassign T P REPLICAS
     start_kafkafs -o adopt
     before=$(everything 1 2)
     rm -r "$M/brokers/topics/t"
-    topic t '{"0":[1,2]}'
-    settle
+    refused "$EINVAL" topic t '{"0":[1,2]}'
     [ ! -e "$M/brokers/topics/t/partitions/0/state" ]
     reason "log dirs already hold messages for a partition of this name"
     delete_topic t

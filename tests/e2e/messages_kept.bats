@@ -45,7 +45,7 @@ END
     rm -f "$D/1/.kafka_cleanshutdown"
     cp -r "$D/1/t-0" "$W/before"
     start_kafkafs -o adopt
-    put "$M/admin/reassign_partitions" '{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[2]}]}'
+    refused "$EINVAL" put "$M/admin/reassign_partitions" '{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[2]}]}'
     settle
     reason t-0
     stop_kafkafs

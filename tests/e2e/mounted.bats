@@ -7,7 +7,7 @@ SECRET=SCRAM-SHA-256=salt=c2FsdA==,stored_key=c3RvcmVk,server_key=c2VydmVy,itera
 
 setup() { new_cluster; }
 start() {
-    start_kafkafs --wait "$@"
+    start_kafkafs "$@"
     topic t '{"0":[1,2]}'
     echo flush.ms=5 >>"$M/config/topics/t"
 }
@@ -37,7 +37,7 @@ need_the_store() {
 # second DIRECTORY [OPTION...]: mounts it at $W/second until the test ends.
 second() {
     mkdir -p "$W/second"
-    "$KAFKAFS" -o listen=none --wait "$@" "$W/second" 3>&- 4>&-
+    "$KAFKAFS" -o listen=none "$@" "$W/second" 3>&- 4>&-
 }
 nobody() { runuser -u nobody -- "$@"; }
 

@@ -6,7 +6,7 @@ load ../lib/repository
 
 setup() {
     new_cluster default.replication.factor=3
-    start_hosted --wait -o notify
+    start_hosted -o notify
     # shellcheck disable=SC2034 # mount.bash reads it.
     M=$H
     topic old '{"0":[1,2,3]}'

@@ -81,7 +81,7 @@ stuck() {
 ordinary_life() {
     local step plan='echo "{\"version\":1,\"partitions\":[{\"topic\":\"a\",\"partition\":0,\"replicas\":[%s]}]}" >admin/reassign_partitions'
     rm -rf "$C/metadata" "${D:?}"/*/{*,.lock}
-    start_kafkafs --wait "$@"
+    start_kafkafs "$@"
     topic a '{"0":[1,2],"1":[2,3]}'
     topic b '{"0":[3]}'
     for step in 'rm brokers/ids/3' "${plan/\%s/3,2}" 'rm controller' 'rm admin/reassign_partitions' "${plan/\%s/2}" \
@@ -380,9 +380,9 @@ ordinary_life() {
     settle
     rm -r "$M/brokers/topics/a"
     settle
-    topic a '{"0":[1]}'
-    settle
-    run -0 put "$M/admin/reassign_partitions" '{"version":1,"partitions":[{"topic":"a","partition":0,"replicas":[2]}]}'
+    refused "$EINVAL" topic a '{"0":[1]}'
+    reason 'has skipped a: it still knows an earlier topic of this name'
+    refused "$EINVAL" put "$M/admin/reassign_partitions" '{"version":1,"partitions":[{"topic":"a","partition":0,"replicas":[2]}]}'
     settle
     reason 'a-0 was skipped'
     [ ! -e "$M/admin/reassign_partitions" ]

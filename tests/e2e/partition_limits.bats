@@ -15,7 +15,7 @@ create() {
     [ "$1" = one_topic ] || put_line "$M/.state/admin/$1" "{\"topics\":{${entries#,}}}"
 }
 through_proxy() {
-    start_hosted --wait
+    start_hosted
     start_proxy
     start_kafkafs -o write,refresh=0
 }
@@ -85,7 +85,7 @@ recreate() {
 
 @test "partitions that cannot fit in the address space are refused, and the cluster mounts again" {
     limit_address_space
-    start_kafkafs --wait
+    start_kafkafs
     refused 'Cannot allocate memory' create topics 50000 t{1..20}
     reason '1,000,000 partitions'
     refused 'Cannot allocate memory' create create_topics 50000 t{1..20}
@@ -101,7 +101,7 @@ large_topic() { cat <<<"{\"partitions\":{$(seq -f '"%g":[9]' -s , 0 29999)}}" >"
 
 @test "the partitions that exist count too, also for a Kafka client, until their topic has gone" {
     limit_address_space
-    start_kafkafs --wait
+    start_kafkafs
     prlimit --pid "$DAEMON" --as="$(awk '/^VmSize/ { printf "%.0f", $2 * 1024 + 75e6 }' "/proc/$DAEMON/status")"
     large_topic first
     refused 'Cannot allocate memory' large_topic second

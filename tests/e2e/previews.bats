@@ -77,12 +77,10 @@ foretold_everywhere() {
     foretold_everywhere
     foretold 'echo log.retention.mss=5 >>config/brokers/1'
     foretold 'echo segment.ms=5 >config/topics/t'
-    foretold 'echo segment.ms=5 >config/topics/absent'
+    foretold 'store_config topics/absent segment.ms=5'
     foretold 'put brokers/topics/absent "{\"partitions\":1,\"replication_factor\":1}"'
     foretold 'at_once retention.ms=5 message.timestamp.difference.max.ms=9 >>config/topics/u'
     foretold 'echo message.format.version=0.10.0 >>config/topics/t'
-    foretold 'mkdir admin/delete_topics/nothing'
-    foretold 'plan nothing 0 1 >admin/preferred_replica_election'
 }
 
 # bats test_tags=slow
@@ -242,7 +240,7 @@ named() { grep -oE '\bw-[0-9]+' ".state/held/$ID" | awk '!seen[$0]++' | xargs; }
     held '*: elects the preferred leaders of 12 partitions: w-0, * and 7 more' 'plan_for w 12 "[]" >admin/preferred_replica_election'
 }
 
-@test "keys, values, ACL entries, deleted topics and warnings are never cut" {
+@test "keys, values, ACL entries and deleted topics are never cut" {
     local n list
     for n in {1..30}; do topic "d$n" '{"0":[1]}'; done
     remount -o confirm=all
@@ -250,9 +248,9 @@ named() { grep -oE '\bw-[0-9]+' ".state/held/$ID" | awk '!seen[$0]++' | xargs; }
     held "* -> $list" "echo leader.replication.throttled.replicas=$list >>config/topics/u"
     held '*: removes 0 and adds 30 entries; *has 32 entries: *' "printf 'Allow Read * User:n%s\\n' {1..30} | cat >>$F"
     is "$(reasons . | grep -o 'User:n[0-9]*' | wc -l)" 60
-    jq -cn '{version: 1, topics: ([range(1; 31) | "d\(.)"] + [range(300) | "missing\(.)"])}' >"$W/list"
+    jq -cn '{version: 1, topics: ([range(1; 31) | "d\(.)"])}' >"$W/list"
     held '*: deletes 30 topics with *' 'cat "$W/list" >admin/delete_topics/.data'
-    is "$(reasons . | grep -oE 'deletes d[0-9]+ |would warn: topic missing' | wc -l)" 330
+    is "$(reasons . | grep -oE 'deletes d[0-9]+ ' | wc -l)" 30
 }
 
 @test "values have units and defaults, and only some lines say what the file has afterwards" {

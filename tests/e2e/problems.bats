@@ -9,7 +9,7 @@ setup() {
 
 # hosted OPTION...: a healthy cluster with 500 messages that are an hour old. LIVE is its address.
 hosted() {
-    start_kafkafs --wait "$@"
+    start_kafkafs "$@"
     cd "$M" || return
     topic t '{"0":[1,2,3]}'
     echo '* - 8000000 10000000' >.state/tables/disks
@@ -27,7 +27,7 @@ random_cluster() {
     local b
     mkdir "$W/random-$1"
     for b in 1 2 3 4; do D=$W/logs-$1 broker_file $b >"$W/random-$1/server-$b.properties"; done
-    "$KAFKAFS" --wait -o notify --run "$W/random-$1" -- "$BATS_TEST_DIRNAME/../lib/health_model.py" . "$@"
+    "$KAFKAFS" -o notify --run "$W/random-$1" -- "$BATS_TEST_DIRNAME/../lib/health_model.py" . "$@"
 }
 
 # bats test_tags=slow
@@ -229,7 +229,7 @@ random_cluster() {
 @test "one file serves --status and --check, and each still finds a typo" {
     hosted
     group late 100
-    echo retention.ms=1000 >>config/topics/gone
+    store_config topics/gone retention.ms=1000
     printf '%s\r\n' 'group-* late # a batch job' 'topic-config-orphan /config/topics/gone' >"$W/both"
     run -0 --separate-stderr "$KAFKAFS" --status --ignore="$W/both" "$LIVE"
     is "$stderr" ''
@@ -241,7 +241,7 @@ random_cluster() {
     run --separate-stderr "$KAFKAFS" --check --ignore="$W/both" "$C"
     [[ $output == *'1 accepted'* && $stderr == '' ]]
     run -2 "$KAFKAFS" --check --ignore="$W/typo" "$C"
-    run -0 "$KAFKAFS" --ignore="$W/none" --cat "$C" brokers/topics
+    refused "$ENOENT" "$KAFKAFS" --ignore="$W/none" --cat "$C" brokers/topics
     run -1 "$KAFKAFS" -o ignore="$W/none" "$C" "$M"
 }
 
@@ -272,7 +272,7 @@ random_cluster() {
     rows 'warning metadata -'
     rm -rf "$D/1/u-0" config/topics/u controller
     rows
-    echo retention.ms=1000 >>config/topics/u
+    store_config topics/u retention.ms=1000
     rows 'warning metadata -'
 }
 
@@ -334,6 +334,7 @@ random_cluster() {
 # bats test_tags=slow
 @test "a topic that the controller has yet to give an id is no fault, and a leftover beside it still is" {
     hosted
+    remount_with --wait=none
     readings() {
         for i in $(seq "$2" -1 1); do echo '{"partitions":1}' >"brokers/topics/$1$i"; done 3>&- &
         while kill -0 $! 2>/dev/null; do cat .state/tables/problems && echo read; done >"$W/seen"
@@ -341,7 +342,7 @@ random_cluster() {
     }
     readings a 400
     is "$(grep -v '^unknown .*still busy' "$W/seen" | sort -u)" read
-    echo flush.ms=1 >config/topics/orphan
+    store_config topics/orphan flush.ms=1
     readings b 100
     is "$(grep -cE '^(warning|unknown) metadata ' "$W/seen")" "$(grep -cx read "$W/seen")"
     settle

@@ -74,12 +74,14 @@ reassign() {
 @test "each bad entry is said and left out, the good ones go on" {
     topic t '{"0":[1]}'
     settle
+    remount_with -o raw
     reassign "ghost 0 1" "t 7 2" "t 0 2"
     settle
     is "$(assigned t 0)" 2
     grep -q ghost "$M/.state/errors"
     grep -q 't-7' "$M/.state/errors"
     [ ! -e "$(R)" ]
+    remount_with
     for replicas in '' 1,1 -1; do run ! reassign "t 0 $replicas"; done
     is "$(assigned t 0)" 2
 }
@@ -109,13 +111,11 @@ put_state() {
     settle
     rm "$M/brokers/topics/t/partitions/0/state"
     settle
-    reassign "t 0 1,3"
-    settle
+    refused "$EINVAL" reassign "t 0 1,3"
     grep -q 't/partitions/0/state: .*to recreate the missing state, elect a new controller' "$M/.state/errors"
     grep -q 't-0 was skipped: its partition state was removed' "$M/.state/errors"
     [ ! -e "$(R)" ]
-    reassign "t 0 1,3"
-    settle
+    refused "$EINVAL" reassign "t 0 1,3"
     [ ! -e "$(R)" ]
     # it has the same numbers as the one before, which broker 1 still has
     rm "$M/controller"
@@ -140,6 +140,7 @@ put_state() {
 }
 
 @test "fields that are not Kafka's stay: in the request while it is worked off, and in the topic" {
+    remount_with -o raw
     topic t '{"0":[1,2],"1":[2]}'
     put_line "$M/brokers/topics/u" '{"version":1,"partitions":{"0":[1]},"owner":{"team":"ops"}}'
     settle

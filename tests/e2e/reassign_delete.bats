@@ -20,6 +20,7 @@ move() { put_line "$(R)" "{\"version\":1,\"partitions\":[{\"topic\":\"$1\",\"par
 }
 
 @test "a move asked for while the topic is being deleted is dropped" {
+    remount_with -o raw
     topic t '{"0":[1,3]}'
     settle
     kill_broker 3

@@ -12,7 +12,7 @@ TOPICS='{"topics":{"new":{"partitions":1}}}'
 
 # in_mount OPTION CODE: runs the Python code with --run.
 in_mount() {
-    "$KAFKAFS" --wait -o "$1" --run "$C" -- python3 -S -c '
+    "$KAFKAFS" -o "$1" --run "$C" -- python3 -S -c '
 import os
 def truncate(path):
     return os.open(path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC)
@@ -52,7 +52,7 @@ copy('$TOPICS', '.state/admin/topics')"
 
 @test "the copy of an empty file is still reported, once" {
     run -1 in_mount notify "copy('', '.state/admin/topics')"
-    is "$(grep -c 'the document is empty' <<<"$output")" 1
+    is "$(grep -c 'lost write: /.state/admin/topics: the document is empty' <<<"$output")" 1
 }
 
 @test "an open of another file, or by another process, hides no empty document" {

@@ -111,7 +111,7 @@ END
     start_kafkafs -o raw
     put "$M/$T" "$BAD"
     stop_kafkafs
-    start_kafkafs -o guard
+    start_kafkafs -o guard,wait=none # The brokers refuse the invalid value.
     cd "$M"
     run ! "$REPLACE" mv $T "${BAD/soon/later}"
     has $T "$BAD"

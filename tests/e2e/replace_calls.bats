@@ -194,12 +194,12 @@ touch_twice() {
     ! may_trace_others || one_process 'open("admin/delete_topics/a", "a").close(); os.utime("admin/delete_topics/a")'
 }
 
-@test "with --wait, the marker of a new topic is a real one on a hosted cluster" {
+@test "the marker of a new topic is a real one on a hosted cluster" {
     hosted wait
     touch_twice
 }
 
-@test "with --wait, the marker of a new topic is a real one on kafka://" {
+@test "the marker of a new topic is a real one on kafka://" {
     live write,wait
     touch_twice
 }

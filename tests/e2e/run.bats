@@ -52,7 +52,7 @@ move='echo "{\"version\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":0
         'printf "{" >config/topics/orders' 'printf "orders 0 0" >.state/admin/delete_records' 'printf abcdef >.state/confirm'; do
         echo "$write"
         run -1 within confirm=all "$write; true"
-        [[ $output == *'when its file was closed'* ]]
+        [[ $output == *'kafkafs: lost write: /'* ]]
     done
     run -0 within confirm=all 'echo segment.ms=900000 >>config/topics/orders; true'
     [[ $output == *'To apply it: echo '*'held and not applied: '??????' config/topics/orders: segment.ms'* ]]
@@ -143,7 +143,7 @@ move='echo "{\"version\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":0
 
 @test "the command's status stays, also if a write has failed at its close" {
     run -7 within confirm=all 'printf segment.ms=900000 >config/topics/orders; exit 7'
-    [[ $output == *'when its file was closed'* ]]
+    [[ $output == *'kafkafs: lost write: /'* ]]
 }
 
 @test "kafkafs stops with the command, and goes on when only the command is continued or killed" {

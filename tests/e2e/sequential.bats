@@ -1,7 +1,7 @@
 # Sequential nodes: a prefix makes the next one, a full name makes that one.
 load ../lib/mount
 
-NOTE='{"version":2,"entity_path":"topics/t"}'
+NOTE='{"version":2,"entity_path":"clients/c"}'
 
 @test "the exact prefix makes the next node, ten digits, in ascending order" {
     for _ in 1 2 3; do put_line "$M/config/changes/config_change_" "$NOTE"; done

@@ -11,7 +11,7 @@ setup() {
     zk create /brokers/ids/1 '{}'
     zk create /controller '{"version":1,"brokerid":1,"timestamp":"1"}'
     zk create /controller_epoch 1
-    C=zk://$Z start_kafkafs -o write
+    C=zk://$Z start_kafkafs -o write,wait=none
 }
 teardown() {
     local result=0

@@ -62,7 +62,8 @@ check_refusals() {
 @test "a hosted cluster warns of a name that matches nobody, and stores whole rates as digits" {
     cd "$H"
     check_warnings_and_rates
-    warns $RATE=9 config/users/User:bob 'use config/users/bob (if *: config/users/User%3Abob)'
+    refused "$EINVAL" append $RATE=9 config/users/User:bob
+    reasons . | grep 'use config/users/bob (if .*: config/users/User%3Abob)'
     warns 'Allow Read * User:CN=app, OU=x' kafka-acl/Topic/orders 'use "User:CN=app,OU=x"'
     warns 'Allow Read * User:CN=app,O=Acme\, Inc.' kafka-acl/Topic/orders
     warns 'Allow Read * User:Doe, John' kafka-acl/Topic/orders

@@ -17,7 +17,7 @@ creates_and_deletes() {
 }
 
 @test "its first commands create and delete a topic on a hosted cluster" {
-    start_kafkafs --wait
+    start_kafkafs
     creates_and_deletes
 }
 
@@ -28,7 +28,7 @@ creates_and_deletes() {
     refused "Read-only file system" first_command 1
     grep -F 'mounted with -i or -o write' "$M/.state/README"
     stop_kafkafs
-    start_kafkafs --wait -o write
+    start_kafkafs -o write
     creates_and_deletes
 }
 

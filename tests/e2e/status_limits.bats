@@ -8,7 +8,7 @@ setup() {
 }
 
 healthy() {
-    start_kafkafs --wait
+    start_kafkafs
     echo '* - 8000000 10000000' >"$M/.state/tables/disks"
     LIVE=$(<"$M/.state/bootstrap")
 }
@@ -28,7 +28,7 @@ verdict() {
     silent=$LIVE,${LIVE//127.0.0.1/localhost},${LIVE//127.0.0.1/127.1}
     C=$W/other
     mkdir "$C"
-    start_hosted --brokers=1 --wait
+    start_hosted --brokers=1
     echo '* - 8000000 10000000' >"$H/.state/tables/disks"
     start_proxy
     touch "$P/lost.DescribeLogDirs"

@@ -7,7 +7,7 @@ load ../lib/terminal
 
 setup() {
     new_cluster authorizer.class.name=kafka.security.authorizer.AclAuthorizer allow.everyone.if.no.acl.found=true
-    start_kafkafs --wait -o notify
+    start_kafkafs -o notify
     LIVE=kafka://$(<"$M/.state/bootstrap")
     export LIVE W KAFKAFS XDG_STATE_HOME=$W/state XDG_RUNTIME_DIR=$W/runtime
     mkdir -p "$XDG_RUNTIME_DIR" "$M/kafka-acl/Topic"
@@ -153,7 +153,7 @@ outcome_at_terminal() {
 compare_in_script() {
     I=$W/live
     mkdir "$I"
-    "$KAFKAFS" --wait -o "$2" "$LIVE" "$I" 3>&- 4>&-
+    "$KAFKAFS" -o "$2" "$LIVE" "$I" 3>&- 4>&-
     compare "$1" outcome_in_script
     fusermount3 -u "$I"
 }

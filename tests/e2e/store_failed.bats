@@ -4,7 +4,7 @@ load ../lib/mount
 
 setup() { new_cluster; }
 start() {
-    start_kafkafs --wait
+    start_kafkafs
     topic kept '{"0":[1]}'
     store_is_healthy
 }

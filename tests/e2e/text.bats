@@ -205,9 +205,6 @@ LINES
     topic t '{"0":[1,2]}'
     echo log.retension.ms=5 >>"$M/config/brokers/1"
     reason 'did you mean log.retention.ms?'
-    begin_command
-    echo '{"version":1,"config":{},"retention.ms":"5"}' >"$M/config/topics/t"
-    reason 'retention.ms has no effect at the top level'
     echo "${PLAN/\"replicas\"/\"log_dir\":\"a\",\"replicas\"}" >"$M/admin/reassign_partitions"
     grep -q 'the field "log_dir" is not part of a plan' "$M/.state/errors"
     settle

@@ -185,7 +185,7 @@ END
     C=$W/guarded
     mkdir "$C"
     broker_file 4 >"$C/server-4.properties"
-    start_kafkafs -o confirm=all --wait
+    start_kafkafs -o confirm=all
     cd "$M"
     for value in 1 2; do
         held '*' "apply '\"a\":{\"partitions\":$value,\"config\":{\"flush.ms\":\"$value\"}},\"b\":{\"partitions\":1}'"

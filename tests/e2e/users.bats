@@ -33,7 +33,7 @@ setup() {
     refused "$EACCES" nobody sh -c "echo x >'$M/config/topics/t'"
     mkdir "$M/config/users/u"
     put_line "$M/config/users/u/.data" '{"version":1,"config":{"SCRAM-SHA-256":"salt=c2VjcmV0,stored_key=eA==,server_key=eQ==,iterations=4096"}}'
-    put_line "$M/config/brokers/1" '{"version":1,"config":{"listener.name.a.ssl.keystore.password":"secret"}}'
+    store_config brokers/1 my.plugin.password=secret
     refused "$EACCES" nobody ls "$M/config/users"
     refused "$EACCES" nobody cat "$M/config/users/u/.data"
     refused "$EACCES" nobody cat "$M/config/brokers/1"

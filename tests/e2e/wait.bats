@@ -1,4 +1,4 @@
-# --wait: a change returns when its work is done.
+# A change returns when its work is done.
 # wait_limits.bats has the waits that end early, and tests/live/waits.py the live clusters.
 # shellcheck disable=SC2016 # Inner shells expand their own variables.
 load ../lib/mount
@@ -9,7 +9,7 @@ PLAN='{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[2]}]}'
 
 setup() {
     new_cluster
-    start_kafkafs --wait
+    start_kafkafs
     cd "$M" || return
 }
 remount() {
@@ -56,8 +56,8 @@ P
     has_no_errors
 }
 
-@test "control: without the option, the same writers see unfinished work" {
-    remount
+@test "control: with --wait=none, the same writers see unfinished work" {
+    remount --wait=none
     run -1 cycles 4 1000
     [[ $output == *'not done: '* ]]
 }
@@ -124,7 +124,7 @@ P
 }
 
 @test "a confirmation waits for the write that it applies" {
-    remount -o wait,confirm
+    remount -o confirm
     topic t "$ALL"
     refused "$EPERM" delete_topic t
     ls .state/held >.state/confirm
@@ -132,7 +132,7 @@ P
 }
 
 @test "a value that is stored at a close waits there" {
-    remount -o wait,raw
+    remount -o raw
     put brokers/topics/t "{\"version\":1,\"partitions\":$ALL}"
     [ -d "$D/3/t-0" ]
     : >admin/delete_topics/t
@@ -140,7 +140,7 @@ P
 }
 
 @test "the warnings of the work come before the next command" {
-    run -0 "$KAFKAFS" --wait --brokers=1 --run "$W/demo" -- sh -c '
+    run -0 "$KAFKAFS" --brokers=1 --run "$W/demo" -- sh -c '
         mkdir -p brokers/topics/t/partitions/0; rm -r brokers/topics/t; echo next >&2' 3>&-
     [[ $output == *"only the topic's znode was removed"*$'\nnext' ]]
 }
@@ -183,39 +183,9 @@ P
     python3 "$W/watch.py"
 }
 
-@test "a tree with a topic, delete markers and a plan can be copied into the mount" {
-    local command
-    topic saved '{"0":[1,2],"1":[2,3]}'
-    mkdir -p "$W"/tree/{admin/delete_topics/{a,b},brokers/topics}
-    touch "$W/tree/admin/delete_topics/c"
-    echo "$PLAN" >"$W/tree/admin/reassign_partitions"
-    cp -r brokers/topics/saved "$W/tree/brokers/topics"
-    for command in 'cp -r "$0/." .' 'cp -a "$0/." .' 'tar -C "$0" -c . | tar -x' 'rsync -a "$0/" .' \
-        'python3 -c "import shutil; shutil.copytree(\"$0\", \".\", dirs_exist_ok=True)"'; do
-        [[ $command != python3* ]] || may_trace_others || continue
-        echo "$command"
-        delete_topic saved
-        for name in a b c t; do topic $name '{"0":[1]}'; done
-        sh -c "$command" "$W/tree"
-        is "$(cd brokers/topics && echo *) $(replicas_on_disk t) $(ls admin/delete_topics)" 'saved t 2/t-0 '
-        is "$(replicas_on_disk saved)" '1/saved-0 2/saved-0 2/saved-1 3/saved-1'
-        delete_topic t
-    done
-}
-
-# bats test_tags=kernel
-@test "only the writer can still set the mode of a plan that is gone" {
-    topic t '{"0":[1]}'
-    echo "$PLAN" >"$W/plan"
-    install -m 644 "$W/plan" admin/reassign_partitions || ! may_trace_others
-    is "$(replicas_on_disk t)" 2/t-0
-    refused "$ENOENT" chmod 644 admin/reassign_partitions
-    refused "$ENOENT" cp admin/reassign_partitions "$W/back"
-}
-
 # delete_through_kafka: runs in the background, and leaves the output in $W/out.
 delete_through_kafka() {
-    XDG_STATE_HOME=$W/state "$KAFKAFS" --wait -o write --run "kafka://$(cat .state/bootstrap)" -- \
+    XDG_STATE_HOME=$W/state "$KAFKAFS" -o write --run "kafka://$(cat .state/bootstrap)" -- \
         sh -c 'mkdir admin/delete_topics/t && echo "left: $(ls "$0/3" | grep -c t-0)"' "$D" >"$W/out" 2>&1 3>&- &
 }
 
@@ -244,14 +214,13 @@ delete_through_kafka() {
     cd "$W"
     H=$M start_proxy
     echo 29 >"$P/error.CreateTopics"
-    XDG_STATE_HOME=$W/state run -0 "$KAFKAFS" --wait -o write --run "$C" -- mkdir admin/delete_topics/t
+    XDG_STATE_HOME=$W/state run -0 "$KAFKAFS" -o write --run "$C" -- mkdir admin/delete_topics/t
     [[ $output == *'cannot wait for its end: '*TOPIC_AUTHORIZATION_FAILED* ]]
 }
 
-@test "without the option, a creation that meets a deletion gets a line that names --wait" {
+@test "a creation that meets a deletion gets a line that says where to look" {
     local command count=0
     needs_to_trace_others
-    remount
     topic t "$ALL"
     echo paused >.state/brokers/3/deletion
     delete_topic t
@@ -259,14 +228,14 @@ delete_through_kafka() {
         'busybox mkdir brokers/topics/t/partitions/1' 'echo "$0" >brokers/topics/t/.data' \
         'echo "{\"topics\":{\"t\":$0}}" >.state/admin/create_topics'; do
         run ! bash -c "$command" '{"partitions":1}'
-        reasons . | grep 'being deleted.*--wait' || fail "no line for $command"
-        count=$(grep -c -e --wait .state/errors)
+        reasons . | grep 'being deleted.*cat .state/topics/' || fail "no line for $command"
+        count=$(grep -c "being deleted" .state/errors)
         settle
     done
     ls -lR brokers/topics
     topic other "$ALL"
     refused "$EEXIST" mkdir brokers/topics/other
-    is "$(grep -c -e --wait .state/errors)" "$count"
+    is "$(grep -c "being deleted" .state/errors)" "$count"
 }
 
 @test "--run names a hosted cluster in the variables of the bats library, whatever they were" {

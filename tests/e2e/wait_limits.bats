@@ -1,4 +1,4 @@
-# --wait where the work does not end: the disk of broker 3 is frozen.
+# Waiting where the work does not end: the disk of broker 3 is frozen.
 load ../lib/mount
 
 # mount_disk DIRECTORY: an empty filesystem that can be frozen.
@@ -15,7 +15,7 @@ setup() {
     mount_disk "$BATS_TEST_TMPDIR/cluster"
     new_cluster
     mount_disk "$D/3"
-    start_kafkafs --wait
+    start_kafkafs
     topic t '{"0":[1,3]}'
     freeze "$D/3"
 }
@@ -47,11 +47,13 @@ threads() { ps -L -o comm=,state= -p "$DAEMON" | tr -s ' '; }
 early_ends() { grep -c 'the change was made' "$M/.state/errors" || true; }
 
 # bats test_tags=slow
-@test "a hanging disk delays one change, and SIGCHLD does not end that wait" {
+@test "a hanging disk fails one change, and SIGCHLD does not end that wait" {
+    local status=0
     start_deletion
     kill -CHLD "$WRITER"
-    wait "$WRITER"
-    reason 'WARN /admin/delete_topics/t: the change was made, but its work is not done after 10 seconds'
+    wait "$WRITER" || status=$?
+    is "$status" 110 'the errno, ETIMEDOUT'
+    reason 'ETIMEDOUT /admin/delete_topics/t: the change stays stored, but its work has made no progress for 10 seconds'
     reason 'cat .state/settled'
 
     # Later changes wait for the other disks only.
@@ -59,7 +61,7 @@ early_ends() { grep -c 'the change was made' "$M/.state/errors" || true; }
         topic $name '{"0":[1,3]}'
         [ -d "$D/1/$name-0" ]
     done
-    is "$(early_ends)" 1
+    is "$(grep -c ETIMEDOUT "$M/.state/errors") $(early_ends)" '1 0'
 
     # settled still waits for everything.
     { settle && replicas_on_disk c; } >"$W/settled" 3>&- &

@@ -1,4 +1,4 @@
-# --wait=strict refuses a request that the cluster would drop, before anything is stored.
+# A request that the cluster would drop is refused before anything is stored.
 # shellcheck disable=SC2030,SC2031 # Each test has its own cluster in C.
 load ../lib/mount
 load ../lib/proxy
@@ -53,12 +53,18 @@ only_real_requests_pass() {
 }
 
 @test "a request for an unknown topic or partition is refused whole" {
-    start --wait=strict
+    start
     only_real_requests_pass "$M"
 }
 
+@test "the same holds with --wait=none" {
+    start --wait=none
+    settle
+    each_dropped_request refused
+}
+
 @test "the same holds with -o guard and a limit on moves" {
-    start -o wait=strict,guard
+    start -o guard
     echo 1 >.state/admin/max_moves
     only_real_requests_pass "$M"
 }
@@ -66,18 +72,18 @@ only_real_requests_pass() {
 @test "kafka:// gives the same errors" {
     start_hosted
     C=kafka://$(<"$H/.state/bootstrap")
-    start --wait=strict -o write,refresh=0
+    start -o write,refresh=0
     only_real_requests_pass "$H"
 }
 
-@test "control: with plain --wait, all those requests succeed" {
-    start --wait
+@test "control: with -o raw, all those requests succeed" {
+    start -o raw
     each_dropped_request succeeds
-    gone orders
+    reason 'the deletion request was removed'
 }
 
 @test "a request that arrives by a rename or a copy is refused too" {
-    start --wait=strict
+    start
     notification ordres | tee "$W/file" >draft
     refused "$ENOENT" mv draft $NOTIFICATION
     reason 'did you mean orders?'
@@ -88,7 +94,7 @@ only_real_requests_pass() {
 
 @test "a deletion is refused while it is disabled, also without a controller" {
     new_cluster delete.topic.enable=False
-    start --wait=strict
+    start
     refused "$EPERM" delete_topic orders
     reason 'delete.topic.enable=false'
     rm brokers/ids/*
@@ -100,7 +106,7 @@ only_real_requests_pass() {
 }
 
 @test "a paused or stuck deletion succeeds, and its topic takes no plan or election" {
-    start --wait=strict
+    start
     topic stuck '{"0":[3]}'
     rm brokers/ids/3
     echo paused >.state/brokers/2/deletion
@@ -116,7 +122,7 @@ only_real_requests_pass() {
 
 @test "a list is refused whole if only its second topic is being deleted" {
     local zxid
-    start --wait=strict
+    start
     topic stuck '{"0":[2]}'
     echo paused >.state/brokers/2/deletion
     delete_topic stuck
@@ -128,8 +134,7 @@ only_real_requests_pass() {
     is "$(<.state/settled)" "$zxid" 'the last zxid'
 }
 
-@test "a mistyped value and -o raw are refused" {
-    refused 'expected --wait or --wait=strict' "$KAFKAFS" --wait=strikt "$C" "$M"
-    refused 'expected wait or wait=strict' "$KAFKAFS" -o wait= "$C" "$M"
-    refused 'cannot judge the writes of -o raw' "$KAFKAFS" --wait=strict -o raw "$C" "$M"
+@test "a mistyped value of the option is refused" {
+    refused 'expected strict or none' "$KAFKAFS" --wait=strikt "$C" "$M"
+    refused 'expected strict or none' "$KAFKAFS" -o wait= "$C" "$M"
 }

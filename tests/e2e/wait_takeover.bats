@@ -9,18 +9,18 @@ setup() {
 # parallel_waits wait|settled ROUNDS
 parallel_waits() { "$BATS_TEST_DIRNAME/../lib/parallel_waits.py" "$M" "$D" "$1" "${SEED:-1}" "$2"; }
 
-@test "beside elections and restarts, no work of a change is left when --wait returns" {
-    start_kafkafs --wait
+@test "beside elections and restarts, no work of a change is left when it returns" {
+    start_kafkafs
     parallel_waits wait 30
 }
 
 @test "beside elections and restarts, no work of a change is left when settled returns" {
-    start_kafkafs
+    start_kafkafs --wait=none
     parallel_waits settled 30
 }
 
 @test "control: without any wait, the same writers see unfinished work" {
-    start_kafkafs
+    start_kafkafs --wait=none
     run -1 parallel_waits wait 1000
     [[ $output == *'not done: '* ]]
 }

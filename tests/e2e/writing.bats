@@ -4,6 +4,7 @@ load ../lib/mount
 setup() {
     new_cluster
     start_kafkafs
+    topic t '{"0":[1]}'
     F=$M/config/topics/t
     OLD='{"version":1,"config":{"retention.ms":"1000"}}'
     put_line "$F" "$OLD"

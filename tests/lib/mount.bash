@@ -86,6 +86,14 @@ stop_kafkafs() {
     daemon_ends 0
 }
 
+# remount_with [OPTION...]: mounts the same source again, and keeps the working directory.
+remount_with() {
+    local here=$PWD
+    cd / && stop_kafkafs
+    start_kafkafs "$@"
+    cd "$here" || return
+}
+
 # daemon_ends STATUS: waits until the daemon has ended by itself, with this status.
 daemon_ends() {
     local status=0 polls=0 limit=$((SECONDS + 30))
@@ -278,6 +286,12 @@ settle() {
 # topic NAME PARTITIONS: creates a topic with an assignment, such as '{"0":[1,2]}'.
 topic() {
     put_line "$M/brokers/topics/$1" "{\"version\":1,\"partitions\":$2}"
+}
+# store_config ENTITY KEY=VALUE...: writes a JSON config. Unlike lines, that also works before its topic, and with -o raw.
+store_config() {
+    local pair pairs=
+    for pair in "${@:2}"; do pairs+=,\"${pair%%=*}\":\"${pair#*=}\"; done
+    put_line "$M/config/$1" "{\"version\":1,\"config\":{${pairs#,}}}"
 }
 # delete_topic NAME: asks for it.
 delete_topic() {

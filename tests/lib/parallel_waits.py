@@ -8,7 +8,7 @@ The writers' changes need only the other three, so they are never stuck. The see
 chooses how they interleave.
 """
 import concurrent.futures
-import contextlib
+import errno
 import json
 import os
 import pathlib
@@ -20,8 +20,6 @@ STABLE = [3, 4, 5]
 PARTITIONS = range(4)
 mount, log_dirs, mode, seed, rounds = sys.argv[1:]
 stopping = threading.Event()
-# A plan replaces the znode, so a second one could remove the first before a controller has read it.
-planning = threading.Lock()
 
 
 def read(path):
@@ -54,8 +52,7 @@ def create(topic, replicas):
 
 def plan(topic, replicas):
     entries = [{'topic': topic, 'partition': p, 'replicas': replicas} for p in PARTITIONS]
-    with planning:
-        write('admin/reassign_partitions', {'version': 1, 'partitions': entries})
+    write('admin/reassign_partitions', {'version': 1, 'partitions': entries})
 
 
 def move(topic, replicas):
@@ -105,14 +102,17 @@ def restart(dice, broker):
 
 def elect(dice, _):
     while not stopping.wait(dice.uniform(0, 0.02)):
-        # Another thread's restart can remove the controller, and the controller removes the election's znode.
-        with contextlib.suppress(FileNotFoundError):
+        try:
             if dice.random() < 0.7:
                 os.unlink('controller')
                 wait()
             else:
-                entries = [{'topic': t, 'partition': p} for t in os.listdir('brokers/topics') for p in PARTITIONS]
+                topics = set(os.listdir('brokers/topics')) - set(os.listdir('admin/delete_topics'))
+                entries = [{'topic': t, 'partition': p} for t in sorted(topics) for p in PARTITIONS]
                 write('admin/preferred_replica_election', {'version': 1, 'partitions': entries})
+        except OSError as error:  # The other threads remove the controller, delete topics and stop preferred replicas.
+            if error.errno not in (errno.ENOENT, errno.EBUSY, errno.EINVAL):
+                raise
 
 
 def main():

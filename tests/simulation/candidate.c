@@ -68,7 +68,7 @@ static GArray *env_below(void *ctx, const char *path, const char *name)
 }
 
 /* A full disk, or a reply that was lost. */
-static bool store_fault(struct process *p, struct txn *txn)
+static bool draw_store_fault(struct process *p, struct txn *txn)
 {
     struct sim *s = p->sim;
     if (!s->store_faults || s->healing || s->starting || !sim_chance(s, 10))
@@ -114,7 +114,7 @@ static void env_run(void *ctx, struct txn **txns, size_t n)
         fate(p);
         if (dead(p) || !p->session_open) {
             tree_refuse(txns[i], ZSESSIONEXPIRED);
-        } else if (!store_fault(p, txns[i])) {
+        } else if (!draw_store_fault(p, txns[i])) {
             txns[i]->session = p->session;
             run_as(s, txns[i], WRITER_CANDIDATE, p);
             check_fence(p, txns[i]);

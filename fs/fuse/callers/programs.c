@@ -82,6 +82,14 @@ enum git_command git_command_of(char *const *arguments)
     return matches_any(command, PATTERNS("apply", "am")) ? GIT_PATCH : GIT_CHECKOUT;
 }
 
+bool mkdir_sets_mode(char *const *arguments)
+{
+    for (; arguments && *arguments; arguments++)
+        if (matches_any(*arguments, PATTERNS("-[md]*", "-[pv][md]*", "--mode*", "--directory")))
+            return true;
+    return false;
+}
+
 /* ---- flags and modes ---- */
 
 /* vim creates its swap, backup and probe files in this way, which tells them from a user's file of the same name. */

@@ -36,6 +36,8 @@ enum git_command {
 };
 /* `arguments` is the command line, or NULL if that is unknown. */
 enum git_command git_command_of(char *const *arguments);
+/* Returns whether this is the command line of `mkdir -m` or `install -d`. It may be NULL. */
+bool mkdir_sets_mode(char *const *arguments);
 
 /* ---- the flags and the mode of a new file ---- */
 bool opens_like_vim(int flags);

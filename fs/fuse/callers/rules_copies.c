@@ -112,9 +112,11 @@ bool rules_copies_saved_tree(struct history *h, struct operation *op)
 }
 
 /* A second creation of the name is a new request, and must not meet the first. */
-static bool is_finishing_copy(struct history *h, struct operation *op)
+static bool is_finishing_copy(struct operation *op)
 {
-    if (is_by_copier(op) || (operation_is_by(op, PROGRAM_MKDIR) && rules_names_file(h, op)))
+    bool sets_mode =
+            operation_is_by(op, PROGRAM_MKDIR) && mkdir_sets_mode(operation_fact(op, FACT_ARGUMENTS)->arguments);
+    if (is_by_copier(op) || sets_mode)
         return !operation_may_create(op);
     return operation_syscall(op) == SYSCALL_SET_ATTRIBUTES || operation_syscall(op) == SYSCALL_TOUCH;
 }
@@ -141,7 +143,7 @@ void rule_consumed_znode(struct history *h, struct operation *op, struct ruling 
         made = history_find(h, op, OPERATION_CREATE, op->file.path);
     if (touches_before_creating(h, op, made != NULL))
         return;
-    if (made && made->outcome == OUTCOME_CONSUMED && is_finishing_copy(h, op))
+    if (made && made->outcome == OUTCOME_CONSUMED && is_finishing_copy(op))
         r->type = made->type == OPERATION_MKDIR ? RULING_PRETEND_DIRECTORY : RULING_PRETEND_FILE;
 }
 

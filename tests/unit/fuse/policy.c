@@ -234,7 +234,7 @@ static struct path_traits describe(void *ctx, const char *path)
 
 static char *why_needed(const char *path, bool is_data)
 {
-    return g_strdup("it cannot be empty");
+    return g_strdup("it begins with a value");
 }
 
 struct policy kernel_policy(struct kernel *k)

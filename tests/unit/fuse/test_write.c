@@ -185,7 +185,7 @@ static void test_json_never_completed(void **state)
     uint64_t old = k_walk(k, "/f.json");
     assert_int_equal(k_open(k, old, O_WRONLY | O_TRUNC, &fh), 0);
     assert_int_equal(k_release(k, old, fh), 0);
-    assert_last_error(k, "WARN /f.json: an empty value changes nothing");
+    assert_last_error(k, "EINVAL /f.json: an empty value changes nothing");
     assert_int_equal(k_create(k, 1, "h.json", O_WRONLY | O_TRUNC, 0644, &e, &fh), 0);
     assert_int_equal(k_release(k, e.nodeid, fh), 0);
     assert_last_error(k, "EINVAL /h.json: it begins with a value");

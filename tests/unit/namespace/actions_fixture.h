@@ -80,6 +80,18 @@ static void broker(int id, const char *rack)
     node(path, data, 1, 100 + id);
 }
 
+static int describe_nothing(
+        void *ctx, int32_t id, const char *const *keys, GHashTable *effective, GHashTable *in_file, char **ret_why)
+{
+    return 0;
+}
+
+static int accept_config(
+        void *ctx, const struct config_entity *e, const GPtrArray *keys, GHashTable *config, char **ret_why)
+{
+    return 0;
+}
+
 static int setup(void **state)
 {
     static const char *const containers[] = {"/admin", "/admin/delete_topics", "/brokers", "/brokers/ids",
@@ -121,9 +133,15 @@ static int setup(void **state)
     actions = (struct actions){
             .admin = {.mirror = mirror,
                     .topics = topic_index_new(mirror),
+                    .strict = true,
                     .random = no_chance,
                     .readers = readers_new(&(struct readers_config){.tree = mirror, .brokers = &actions.admin.brokers}),
-                    .brokers = {.start = start, .kill = kill_it, .default_int = default_int, .file_value = file_value}},
+                    .brokers = {.start = start,
+                            .kill = kill_it,
+                            .default_int = default_int,
+                            .file_value = file_value,
+                            .describe = describe_nothing,
+                            .validate = accept_config}},
             .controller = {.retry_deletion = retry},
     };
     return 0;

@@ -267,10 +267,12 @@ static void test_acls(void **state)
 
 static void test_deletions(void **state)
 {
+    node(T "__consumer_offsets", NULL, 0, 0);
+    node(T "__transaction_state", NULL, 0, 0);
     guarded(REQ_MKDIR, "/admin/delete_topics/__consumer_offsets", NULL, "EPERM: *internal*");
     guarded(REQ_SET, "/admin/delete_topics", "{\"topics\":[\"full\",\"__transaction_state\"]}", "EPERM: *internal*");
     guarded(REQ_UNLINK, "/admin/delete_topics/dying", NULL, "EBUSY: *");
-    check(REQ_MKDIR, "/admin/delete_topics/typo", NULL, "create * | topic typo does not exist*");
+    check(REQ_MKDIR, "/admin/delete_topics/typo", NULL, "ENOENT: topic typo does not exist*");
     all_files("delete.topic.enable", "false", 0);
     check(REQ_MKDIR, "/admin/delete_topics/full", NULL, "EPERM: *delete.topic.enable=false");
     remove_node("/controller");
@@ -300,7 +302,6 @@ static void test_new_topics(void **state)
 static void test_plain_writes(void **state)
 {
     node("/consumers/g/file", "text", 8, 0);
-    guarded(REQ_MKDIR, "/admin/delete_topic", NULL, "EPERM: *no effect");
     guarded(REQ_RMDIR, "/kafka-acl-changes", NULL, "EPERM: *");
     check(REQ_SET, T "full", NULL, "EPERM: *mkdir admin/delete_topics*");
     check(REQ_UNLINK, "/brokers/ids/1", NULL, "EPERM: *cannot start or stop*");
@@ -322,6 +323,9 @@ static void test_missing_value_is_no_removal(void **state)
 
 static void test_writes_without_effect(void **state)
 {
+    actions.admin.guard = false;
+    check(REQ_MKDIR, "/admin/delete_topic", NULL, "EPERM: *no effect; did you mean admin/delete_topics?");
+    actions.admin.guard = true;
     check(REQ_CREATE, T "u", "{\"partitions\":{\"0\":[1]},\"config\":{}}", "EINVAL: *are ignored*");
     check(REQ_SET, FULL, "{\"config\":{},\"retention.ms\":\"-1\"}", "EINVAL: *no effect*");
     check(REQ_APPEND, "/config/brokers/1", "retention.ms=-1\n", "create * | Kafka has no broker key *");

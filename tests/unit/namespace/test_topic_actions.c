@@ -101,7 +101,7 @@ static void test_assignments(void **state)
                     "{\"partitions\":{\"0\":[2]}}",
                     "set " T "empty@2 {\"partitions\":{\"0\":[2]}} (again)",
                     .seen = 2},
-            {.type = REQ_SET, T "full", "", "nothing"},
+            {.type = REQ_SET, T "full", "", "EINVAL: an empty value changes nothing..."},
             {.type = REQ_SET,
                     T "full",
                     "{\"partitions\":{\"0\":[2,1]}}",

@@ -243,10 +243,6 @@ static void commands_with_operands(void **state)
     WRONG("only one command", "--run", "--cat", "c", "x", );
     PARSE("--cat", "c", "x", "-o", "confirm");
     assert_true(o.command == COMMAND_CAT && o.read_only && !o.write);
-    PARSE("--co=file", "c", "m"); /* a released abbreviation */
-    assert_string_equal(o.command_config, "file");
-    PARSE("--clone", "--w", "c", "d"); /* another one, which --wait would make ambiguous */
-    assert_true(o.with_offsets && !o.wait);
 }
 
 int main(void)

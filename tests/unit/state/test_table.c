@@ -36,7 +36,8 @@ static void listings_and_kinds_come_from_the_table(void **state)
     shown = 0;
     expect(STATE_LOOKUP, "/.state", "directory");
     expect(STATE_LIST, "/.state",
-            "README status source check metrics admin/ tables/ views/ controller/ partitions/ plans/ topics/ brokers/");
+            "README status lost_writes= source check metrics admin/ tables/ views/ controller/ partitions/ plans/ "
+            "topics/ brokers/");
     expect(STATE_LIST, "/.state/tables", "problems partitions acls");
     expect(STATE_LIST, "/.state/brokers", "");
     expect(STATE_READ, "/.state", "EISDIR");
