@@ -81,7 +81,7 @@ static bool may_try_again(const struct source *s, int rc, char **why)
         g_clear_pointer(why, g_free);
     g_autofree char *word = mountpoint && !has_ended ? text_shell_word(mountpoint) : NULL;
     if (word)
-        *why = g_strdup_printf("%s is already mounted at %s, by process %d: to use that mount, cd %s", s->name,
+        *why = g_strdup_printf("%s is already mounted at %s, by process %d; to use that mount: cd %s", s->name,
                 mountpoint, (int)holder, word);
     return has_ended;
 }

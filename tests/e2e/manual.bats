@@ -17,7 +17,7 @@ examples() {
 # A hosted cluster of four brokers stands in for the live one. Each broker has two replicas of `orders`.
 start_live_cluster() {
     broker_file 4 listeners=PLAINTEXT://127.0.0.1:0 "$@" >"$C/server-4.properties"
-    start_kafkafs --wait
+    start_kafkafs --wait -o listen=127.0.0.1 # The jobs of git.md connect as another user.
     topic orders '{"0":[1,2],"1":[2,3],"2":[3,4],"3":[4,1]}'
     LIVE=kafka://$(cat "$M/.state/bootstrap")
 }

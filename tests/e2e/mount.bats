@@ -45,7 +45,7 @@ load ../lib/mount
 @test "a second mount of the same source is refused with the pid of the first" {
     mkdir "$W/mnt2"
     run ! --separate-stderr timeout 20 "$KAFKAFS" "$C" "$W/mnt2"
-    [[ $stderr == "kafkafs: $C is already mounted at $M, by process $DAEMON: "* ]]
+    [[ $stderr == "kafkafs: $C is already mounted at $M, by process $DAEMON; "* ]]
     is "${#stderr_lines[@]}" 1
     run ! mountpoint -q "$W/mnt2"
     run -1 timeout 20 "$KAFKAFS" --brokers=1 "$W" "$M"

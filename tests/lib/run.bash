@@ -3,7 +3,7 @@
 
 setup() {
     new_cluster
-    start_kafkafs -o notify
+    start_kafkafs -o notify,listen=127.0.0.1 # Some tests connect as another user.
     topic orders '{"0":[1,2]}'
     settle
     LIVE=kafka://$(cat "$M/.state/bootstrap")
