@@ -1,4 +1,4 @@
-"""--wait, against the same work without it. With --release, also this program without --wait against that release.
+"""The default, against the same work with --wait=none. With --release, the baseline is that release without options.
 
 The mounts take turns after each single change, because the machine's speed varies more than they differ.
 """
@@ -14,7 +14,7 @@ TOPIC = {'partitions': 1, 'replication_factor': 3}
 
 
 def settle(cluster):
-    if not cluster.options:
+    if cluster.options or cluster.program:
         cluster.settle()
 
 
@@ -29,7 +29,7 @@ def delete(cluster, topic):
 
 
 def workloads(few, many):
-    """Each has a name, its goal with --wait, its items, and what to do with a cluster for each item."""
+    """Each has a name, its goal, its items, and what to do with a cluster for each item."""
     yield 'create a topic', 1, few, lambda c, t: write(c, f'/brokers/topics/{t}', TOPIC)
     yield 'store a config', 1.2, few * 3, lambda c, t: c.write(f'/config/topics/{t}', 'flush.ms=1\n')
     yield 'write another znode', 1.2, few * 3, lambda c, t: c.write('/note', t)
@@ -54,9 +54,10 @@ def one_round(run, clusters, turns, seconds):
 
 
 def compare(run, filesystem):
-    mounts = {'baseline': {'program': run.A.release}, '--wait': {'options': ['--wait']}}
+    unwaited = {'options': ['--wait=none']}
+    mounts = {'baseline': {'program': run.A.release} if run.A.release else unwaited, 'default': {}}
     if run.A.release:
-        mounts['no --wait'] = {}
+        mounts['--wait=none'] = unwaited
     seconds, turns = collections.defaultdict(list), random.Random(1)
     for _ in run.rounds(15):
         # ext4 gets slower after many removals, so each round has a new one.
@@ -68,7 +69,7 @@ def compare(run, filesystem):
     for (name, what, goal), times in sorted(seconds.items()):
         if name != 'baseline':
             ratios = [ours / baseline for ours, baseline in zip(times, seconds['baseline', what, goal])]
-            run.row(f'{name}: {what}, {filesystem}', ratios, '×', goal if name == '--wait' else 1, 'lower',
+            run.row(f'{name}: {what}, {filesystem}', ratios, '×', goal if name == 'default' else 1, 'lower',
                     f'{statistics.median(times) * 1000:.2f} ms')
 
 

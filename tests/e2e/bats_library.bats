@@ -251,3 +251,10 @@ needs_overlay() {
         run mkdir "$KAFKAFS_MOUNT/admin/delete_topics/typo"
         [ "$status" = 1 ]'
 }
+
+@test "kafkafs_stop prints a lost write, and fails the test" {
+    # shellcheck disable=SC2016 # The inner test expands them.
+    run_test 1 'kafkafs_start
+        echo "{" >"$KAFKAFS_MOUNT/brokers/topics/t"'
+    [[ $output == *'/.state/lost_writes'*'/brokers/topics/t: an incomplete value was discarded'* ]]
+}

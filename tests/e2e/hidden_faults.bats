@@ -175,6 +175,30 @@ write_while_store_fails() {
     grep 'EIO /admin/delete_topics/t: the change stays stored' .state/errors
 }
 
+@test "a write to .state fails if the store fails during its work" {
+    start
+    topic t '{"0":[1,2]}'
+    echo paused >.state/brokers/2/deletion
+    delete_topic t
+    inject -P "$D/2" -e trace=fsync -e inject=fsync:delay_enter=600s
+    echo running 2>"$W/said" >.state/brokers/2/deletion 3>&- &
+    until_says '' replicas_on_disk t
+    rm -r "$C/metadata"
+    kill -9 "$TRACER"
+    wait $! || true
+    grep 'Input/output error' "$W/said"
+}
+
+# bats test_tags=slow
+@test "a wait lasts over ten seconds while its work makes progress" {
+    start
+    inject -P "$D/1" -e trace=mkdirat -e inject=mkdirat:delay_enter=1s
+    local began=$SECONDS
+    topic t "$(jq -cn '[range(12) | {(tostring): [1]}] | add')"
+    [ $((SECONDS - began)) -ge 11 ]
+    [ -d "$D/1/t-11" ]
+}
+
 @test "a full store fails the write whose work does not fit, but not the deletion of another topic" {
     needs_root 'fill a disk'
     mkdir "$C/metadata"

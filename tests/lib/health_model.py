@@ -3,7 +3,7 @@
 
   health_model.py MOUNT SEED ROUNDS [FILE]
 
-MOUNT has brokers 1 to 4 and the options --wait and -o notify. The files are read there, and through kafka:// with $KAFKAFS.
+MOUNT has brokers 1 to 4 and the option -o notify. The files are read there, and through kafka:// with $KAFKAFS.
 As a control, FILE loses its first line.
 """
 import json

@@ -7,7 +7,7 @@ QUOTAS=$R/access/config
 
 start_repository() {
     new_cluster authorizer.class.name=kafka.security.authorizer.AclAuthorizer
-    start_hosted --wait -o notify
+    start_hosted -o notify
     # shellcheck disable=SC2034 # mount.bash reads it.
     M=$H
     export XDG_STATE_HOME=$W/state KAFKAFS

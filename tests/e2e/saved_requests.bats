@@ -1,0 +1,102 @@
+# The requests in a saved tree are old, so its copy skips them. A file that is copied by name is a request.
+# shellcheck disable=SC2016 # Inner shells expand their own variables.
+load ../lib/mount
+
+plan() { echo "{\"version\":1,\"partitions\":[{\"topic\":\"$1\",\"partition\":0,\"replicas\":[$2]}]}"; }
+notification() { echo "{\"version\":2,\"entity_path\":\"topics/$1\"}"; }
+
+# The saved tree is called like a topic, which must not make the marker of that topic a named file.
+setup() {
+    new_cluster
+    start_kafkafs
+    cd "$M" || return
+    for name in saved dir file; do topic $name '{"0":[1,2]}'; done
+    S=$W/file
+    mkdir -p "$S"/{admin/delete_topics/dir,brokers/topics,config/{changes,topics}}
+    touch "$S"/admin/delete_topics/{file,missing}
+    plan missing 2 | tee "$S/admin/preferred_replica_election" >"$S/admin/reassign_partitions"
+    notification missing >"$S/config/changes/config_change_0000000007"
+    echo '{"version":1,"config":{"retention.ms":"5"}}' >"$S/config/topics/saved"
+    cp -r brokers/topics/saved "$S/brokers/topics"
+}
+
+# copies COMMAND: the command copies $0 into the working directory, twice.
+copies() {
+    local _
+    for _ in 1 2; do
+        delete_topic saved
+        settle
+        begin_command
+        sh -c "$1" "$S"
+        is "$(cd brokers/topics && echo *) $(ls admin/delete_topics config/changes | xargs)" \
+            'dir file saved admin/delete_topics: config/changes:' "after $1"
+        is "$(replicas_on_disk saved) $(field config/topics/saved .config)" '1/saved-0 2/saved-0 {"retention.ms":"5"}'
+        reason 'WARN /admin/delete_topics/file: not copied: a saved delete marker'
+        reason 'WARN /admin/reassign_partitions: not copied: topic missing does not exist'
+        is "$(<.state/lost_writes)" ''
+    done
+}
+
+# bats test_tags=kernel
+@test "cp, tar and rsync copy a saved tree without its markers and useless requests" {
+    local option
+    for option in --wait=strict --wait=none; do
+        remount_with $option
+        copies 'cp -r "$0/." . && cat .state/settled'
+        copies 'cp -a "$0/." . && cat .state/settled'
+        copies 'tar -C "$0" -c . | tar -x && cat .state/settled'
+        copies 'rsync -a "$0/" . && cat .state/settled'
+    done
+}
+
+@test "so do busybox and copytree, for which a marker that is a directory is a request" {
+    copies 'busybox cp -r "$0/." .'
+    needs_to_trace_others
+    mv "$S/admin/delete_topics/dir" "$W"
+    copies 'python3 -c "import shutil; shutil.copytree(\"$0\", \".\", dirs_exist_ok=True)"'
+    mv "$W/dir" "$S/admin/delete_topics"
+    python3 -c "import shutil; shutil.copytree('$S/admin', 'admin', dirs_exist_ok=True)"
+    gone dir
+}
+
+@test "a saved plan that is still valid is carried out" {
+    plan file 3 >"$S/admin/reassign_partitions"
+    cp -r "$S/admin" .
+    is "$(replicas_on_disk file)" 3/file-0
+}
+
+@test "a file that is copied by name is a request" {
+    refused "$ENOENT" cp "$S/admin/reassign_partitions" admin
+    refused "$ENOENT" cp -a "$S/admin/delete_topics/missing" admin/delete_topics
+    refused "$ENOENT" bash -c 'cat <"$0/admin/reassign_partitions" >admin/reassign_partitions' "$S"
+    cp "$S/admin/delete_topics/file" admin/delete_topics
+    gone file
+    (cd admin/delete_topics && cp /dev/null dir)
+    gone dir
+}
+
+@test "control: with -o raw, the copy deletes the marked topics" {
+    remount_with -o raw
+    cp -r "$S/admin/delete_topics" admin
+    gone dir
+    gone file
+}
+
+# bats test_tags=kernel
+@test "only its writer can still set the mode of a request that is gone" {
+    mkdir -m 700 admin/delete_topics/dir
+    gone dir
+    install -d admin/delete_topics/saved
+    gone saved
+    needs_to_trace_others
+    plan file 3 >"$W/plan"
+    notification file >"$W/notification"
+    for copy in 'install -m 644' 'python3 -c "import shutil, sys; shutil.copy(*sys.argv[1:])"'; do
+        topic t '{"0":[1]}'
+        sh -ec "$copy \$0/plan admin/reassign_partitions; $copy \$0/notification config/changes/config_change_" "$W"
+        sh -ec "$copy \$0/admin/delete_topics/file admin/delete_topics/t" "$S"
+        gone t
+    done
+    is "$(replicas_on_disk file) $(find config/changes -type f | wc -l)" '3/file-0 2'
+    refused "$ENOENT" chmod 644 admin/reassign_partitions
+}
