@@ -6,7 +6,7 @@ setup() {
     BATS_LIB_PATH=$BATS_TEST_DIRNAME/../controller/program/bats:$BATS_LIB_PATH
 
     bats_load_library kafkafs
-    kafkafs_start --wait=strict default.replication.factor=3
+    kafkafs_start default.replication.factor=3
     cd "$KAFKAFS_MOUNT" || return
     mkdir -p brokers/topics/orders/partitions/0
 }
@@ -83,7 +83,6 @@ retire_unused_topics() {
 retire() {
     XDG_STATE_HOME=$BATS_TEST_TMPDIR kafkafs -o write --run "kafka://$KAFKAFS_BOOTSTRAP" -- \
         bash -c "$(declare -f is_unused retire_unused_topics); retire_unused_topics"
-    kafkafs_settle # The script has used another mount, so --wait of this one does not cover it.
     topics=$(ls brokers/topics)
 }
 

@@ -17,7 +17,7 @@ examples() {
 # A hosted cluster of four brokers stands in for the live one. Each broker has two replicas of `orders`.
 start_live_cluster() {
     broker_file 4 listeners=PLAINTEXT://127.0.0.1:0 "$@" >"$C/server-4.properties"
-    start_kafkafs --wait -o listen=127.0.0.1 # The jobs of git.md connect as another user.
+    start_kafkafs -o listen=127.0.0.1 # The jobs of git.md connect as another user.
     topic orders '{"0":[1,2],"1":[2,3],"2":[3,4],"3":[4,1]}'
     LIVE=kafka://$(cat "$M/.state/bootstrap")
 }
@@ -35,7 +35,7 @@ start_live_cluster() {
 }
 
 @test "tasks.md: the table of moves" {
-    start_kafkafs --wait
+    start_kafkafs
     topic orders '{"0":[1]}'
     cd "$M"
     echo 'orders * * 1000000' >.state/tables/replicas
@@ -45,7 +45,7 @@ start_live_cluster() {
 }
 
 @test "rehearsing.md: a full staged disk shows in the status and warns of a plan, but stops no move" {
-    start_kafkafs --wait -o guard
+    start_kafkafs -o guard
     topic orders '{"0":[1]}'
     cd "$M"
     echo 'orders * * 1000000' >.state/tables/replicas
@@ -58,12 +58,12 @@ start_live_cluster() {
 
 @test "cluster-directory.md: the example's broker files start three brokers" {
     cp "$BATS_TEST_DIRNAME"/../../mnt-example/cluster/*.properties "$C"
-    start_kafkafs --wait
+    start_kafkafs
     is "$(cat "$M"/.state/brokers/*/state | xargs)" 'running running running'
 }
 
 @test "check.md: a report" {
-    start_kafkafs --wait
+    start_kafkafs
     topic orders '{"0":[1],"1":[1]}'
     stop_kafkafs
     "$KAFKAFS" --dump "$C" >tree.txt
@@ -74,7 +74,7 @@ start_live_cluster() {
 # bats test_tags=slow
 @test "metrics.md: the lag of all groups, and what is unknown" {
     export_lag() { examples reference/metrics.md "/mnt/prod=$1" "/var/lib/prometheus/node-exporter=$PWD" && grep -v '^#' kafka_lag.prom; }
-    start_kafkafs --wait
+    start_kafkafs
     topic orders '{"0":[1]}'
     mkdir "$M/.state/groups/a \"b\\"
     echo 'orders 0 0' >>"$M/.state/groups/a \"b\\/offsets"
@@ -120,11 +120,11 @@ kafkafs_lag_unknown 3'
 }
 
 @test "confirm.md: two lines are held as one write" {
-    start_kafkafs --wait -o guard
+    start_kafkafs -o guard
     topic orders '{"0":[1]}'
     echo 'orders 0 0 100 -' >"$M/.state/topics/orders/offsets"
     stop_kafkafs
-    start_kafkafs --wait -o confirm=all
+    start_kafkafs -o confirm=all
     cd "$M"
     HOME=$W/user examples reference/confirm.md
     is "$(jq -cS .config config/topics/orders)" '{"flush.ms":"1000","segment.ms":"900000"}'
@@ -255,14 +255,14 @@ clicks_has() { is "$(field "$M/config/topics/clicks" '.config["max.message.bytes
     LD_PRELOAD=$(dirname "$KAFKAFS")/tests/lag.so examples ../README.md
 }
 
-@test "control: without --wait, nothing in the README's example waits for the disks" {
+@test "control: with --wait=none, nothing in the README's example waits for the disks" {
     export LAG_DISK_LOCK=$W/disk.lock
     # The disks stand still until the example has listed the replicas.
     exec 9>"$LAG_DISK_LOCK"
     flock 9
     # shellcheck disable=SC2016 # The example's shell expands it.
-    LD_PRELOAD=$(dirname "$KAFKAFS")/tests/lag.so run -1 examples ../README.md --wait= \
-        'echo running=printf "replicas: "; ls -R "$KAFKAFS_CLUSTER" | grep -c ^orders-; flock -u 9; echo running'
+    LD_PRELOAD=$(dirname "$KAFKAFS")/tests/lag.so run -1 examples ../README.md '--brokers=--wait=none --brokers' \
+        'mkdir admin/delete_topics/orders=printf "replicas: "; ls -R "$KAFKAFS_CLUSTER" | grep -c ^orders-; flock -u 9'
     grep -xF '+replicas: 0' <<<"$output" || fail "$output"
 }
 
@@ -275,7 +275,7 @@ clicks_has() { is "$(field "$M/config/topics/clicks" '.config["max.message.bytes
 # bats test_tags=slow
 @test "commands.md: each command of the tables has an effect" {
     versions() { getfattr -R -d -m 'user.zk.[mp]zxid' .; }
-    start_kafkafs --wait -o guard
+    start_kafkafs -o guard
     topic other '{"0":[1]}'
     echo '{"version":1,"partitions":[{"topic":"T","partition":0,"replicas":[3,2]}]}' >"$W/F"
     cd "$M"
@@ -293,16 +293,16 @@ clicks_has() { is "$(field "$M/config/topics/clicks" '.config["max.message.bytes
 }
 
 @test "metrics.md lists exactly the metrics of a mount" {
-    start_kafkafs --wait
+    start_kafkafs
     topic orders '{"0":[1]}'
     diff <(grep -oP '^\| `\Kkafka[a-z_]*' "$DOCS/reference/metrics.md" | sort) <(awk '$2 == "TYPE" { print $3 }' "$M/.state/metrics" | sort)
 }
 
 @test "live-writes.md: the undo script warns if, and only if, it leaves a change in place" {
-    start_kafkafs --wait -o guard
+    start_kafkafs -o guard
     topic t '{"0":[1]}'
     stop_kafkafs
-    start_kafkafs --wait -o guard
+    start_kafkafs -o guard
     cd "$M"
     for _ in 1 2; do echo retention.ms=1000 >>config/topics/t; done
     run -0 sh -c "$(cat .state/undo)"
@@ -314,12 +314,12 @@ clicks_has() { is "$(field "$M/config/topics/clicks" '.config["max.message.bytes
 }
 
 @test "semantics.md: writes that fail with status 0, and a failed command that changed something" {
-    start_kafkafs --wait
+    start_kafkafs
     topic t '{"0":[1]}'
     echo '{"version":1,"config":{"retention.ms":"1"}' >"$M/config/topics/t"
     settle
     [ ! -e "$M/config/topics/t" ]
-    grep -q 'EINVAL /config/topics/t' "$M/.state/errors"
+    grep '^/config/topics/t: ' "$M/.state/lost_writes"
     run ! tee -a "$M/config/topics/t" <<<$'retention.ms=2\nretention.bytes=x'
     is "$(jq -c .config "$M/config/topics/t")" '{"retention.ms":"2"}'
 }

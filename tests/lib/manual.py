@@ -119,7 +119,7 @@ def main(address, test, *replacements):
         pattern += rf'{re.escape(LAST_LINE)}(?:(?!exit status).*\n)*'
     command = ['bash', '-c', '\n'.join(script)]
     if at_terminal:
-        seen = run_in_terminal(['env', '-u', 'KAFKAFS_CLUSTER', 'COLUMNS=80', 'TABSIZE=0', *command], answers)
+        seen = run_in_terminal(['env', 'COLUMNS=80', 'TABSIZE=0', *command], answers)
     elif answers or ' -i ' in shown:
         seen = run_in_terminal(command, answers)
     else:
