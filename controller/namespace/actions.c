@@ -369,17 +369,20 @@ static void plan_for_source(const struct actions *a, const struct request *reque
     plain_edit_review(&a->admin, request->raw, ret);
 }
 
-/* The values of a saved tree were stored once, so they are stored again even if they have no effect. Its requests are
- * old: a delete marker would delete today's topic of that name, and a plan may be for a topic that is gone. */
+/* The requests of a saved tree are old: a delete marker would delete today's topic of that name, and a plan may be for
+ * a topic that is gone. Its values were stored once, so a hosted cluster stores them again even if they have no effect.
+ */
 static void plan_saved_tree(struct actions *a, const struct request *r, struct plan *ret)
 {
     const char *path = r->new_path ? r->new_path : r->path;
-    a->admin.strict = path_has(path, PATH_REQUEST);
-    if (marked_topic(path) || (r->value && strcmp(path, "/admin/delete_topics") == 0))
+    bool is_marker = marked_topic(path) || (r->value && strcmp(path, "/admin/delete_topics") == 0);
+    bool is_request = path_has(path, PATH_REQUEST);
+    a->admin.strict = is_request || a->admin.as_live;
+    if (is_marker)
         plan_refuse(ret, EPERM, "a saved delete marker starts no deletion; to start one, use mkdir");
     else
         plan_for_source(a, r, ret);
-    if (a->admin.strict && ret->type == PLAN_REFUSE) {
+    if (is_marker || (is_request && !a->admin.as_live && ret->type == PLAN_REFUSE)) {
         plan_refuse(ret, 0, "not copied: %s", ret->reason ? ret->reason : g_strerror(ret->err));
         ret->type = PLAN_NOTHING;
     }
@@ -427,7 +430,7 @@ void actions_plan_reviewed(
         plan_state_write(a, request, ret);
     else if (request->context == CONTEXT_RESTORATION)
         plan_restoration(a, request, ret);
-    else if (request->in_saved_tree && !a->admin.as_live)
+    else if (request->in_saved_tree && !a->admin.guard)
         plan_saved_tree(&writing, request, ret);
     else
         plan_for_source(a, request, ret);

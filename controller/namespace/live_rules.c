@@ -97,7 +97,7 @@ void live_rules_refuse_no_effect(const struct admin *a, struct plan *plan)
         int err;
         g_autofree char *why = op->type == OP_CHECK || is_removal(op) ? NULL : why_no_effect(a, op, &err);
         if (why && a->strict)
-            plan_refuse(plan, err, "%s", why);
+            plan_refuse(plan, err, "%s%s", err == EPERM ? "refused without -o raw: " : "", why);
         else if (why)
             plan_warn(plan, "%s", why);
     }

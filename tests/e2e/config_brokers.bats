@@ -99,8 +99,6 @@ topic_key() { echo "$(sed -n "s/^$2=//p" "$M/.state/brokers/$1/config/topics/t")
 }
 
 @test "a running thread pool is halved or doubled at most" {
-    refused "$EINVAL" config 1 '{"num.io.threads":"64"}'
-    [ ! -e "$M/config/brokers/1" ]
     remount_with -o raw
     config 1 '{"num.io.threads":"64"}'
     notify brokers/1

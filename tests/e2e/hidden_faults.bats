@@ -26,12 +26,6 @@ notify() { put_line "config/changes/config_change_${2-}" "{\"version\":2,\"entit
 append() { printf '%s\n' "${@:2}" | exact_dd bs=4096 iflag=fullblock oflag=append conv=notrunc "of=config/$1"; }
 # store ENTITY KEY VALUE: writes a document, for a mount with -o raw.
 store() { put "config/$1" "{\"version\":1,\"config\":{\"$2\":\"$3\"}}"; }
-# pending_threads BROKER: stores a number of threads that was valid when it was written, but that the broker will refuse.
-pending_threads() {
-    append "brokers/$1" num.io.threads=16
-    append 'brokers/<default>' num.io.threads=4
-    notify 'brokers/<default>'
-}
 # inject STRACE_ARGUMENT...: makes system calls of the daemon fail, until `heal`.
 inject() {
     needs_ptrace
@@ -50,41 +44,57 @@ heal() {
 
 @test "a refused config fails its notification, and blocks later defaults until it is repaired" {
     start
-    pending_threads 2
+    append brokers/2 num.io.threads=64
     rows 'note config-pending brokers/2'
     refused "$EINVAL" notify brokers/2
     reason 'stays stored, but broker 2 has refused the stored config of brokers/2 (num.io.threads'
     grep num.io.threads config/brokers/2
     rows 'warning config-refused 2'
     notify 'brokers/<default>' # Nothing of this entity is dropped yet.
-    refused "$EINVAL" append 'brokers/<default>' log.retention.ms=5000
-    reason 'broker 2 rejects it: num.io.threads'
-    append brokers/2 num.io.threads=5
+    append 'brokers/<default>' log.retention.ms=5000
+    refused "$EINVAL" notify 'brokers/<default>'
+    grep 'config-refused 2 .*brokers/2 (num.io.threads.*brokers/<default> (num.io.threads' .state/tables/problems
+    append brokers/2 num.io.threads=9
     rows 'warning config-refused 2' 'note config-pending brokers/2'
     notify brokers/2
     rows
 }
 
-@test "a config that a running broker would refuse is not stored, however it is written" {
+@test "each way to write a config fails" {
     start -o notify
     refused "$EINVAL" append brokers/1 num.io.threads=64
+    refused "$EINVAL" append brokers/1 num.io.threads=64
+    refused "$EINVAL" append brokers/2 log.retention.ms=5000 num.io.threads=64
+    append brokers/2 num.io.threads=65 num.io.threads=16 # The last line repairs the first.
     echo num.io.threads=64 | tee "$W/file" >draft
     refused "$EINVAL" exact_dd "if=$W/file" of=config/brokers/3
-    refused "$EINVAL" mv draft config/brokers/3
-    append brokers/2 num.io.threads=16 num.io.threads=32
+    run -1 mv draft config/brokers/3
+    [ ! -e draft ]
+    append brokers/2 num.io.threads=32
     refused "$EINVAL" rm config/brokers/2 # It cannot go back to 8 threads at once.
-    is "$(ls config/brokers)" 2
+    [ ! -e config/brokers/2 ]
+    rows 'warning config-refused '{1,2,3}
+    rm config/brokers/1
+    kill_broker 2
+    rows 'warning broker-down 2' 'warning config-refused 3'
+    start_broker 2
+    remount -o notify # A broker that starts can have any number of threads.
+    rows
+    refused "$EINVAL" append 'brokers/<default>' num.io.threads=64
+    rows 'warning config-refused '{1,2}
+    remount -o guard
+    refused "$EINVAL" append brokers/1 num.io.threads=1
     rows
 }
 
 @test "a throttle that a broker refuses fails the write that sets it" {
-    start
+    start -o notify
     topic t '{"0":[1]}'
     echo paused >.state/brokers/2/replication
     echo 1M >.state/admin/throttle
     put_line admin/reassign_partitions '{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[2]}]}'
     echo 2M >.state/admin/throttle
-    pending_threads 1
+    refused "$EINVAL" append brokers/1 num.io.threads=64
     refused "$EINVAL" put_line .state/admin/throttle 3M
 }
 
@@ -100,13 +110,12 @@ heal() {
 }
 
 @test "a write does not fail for what another writer's config causes" {
-    start
-    pending_threads 1
-    for i in {1..40}; do notify brokers/1 && echo accepted; done >"$W/bad" 2>&1 &
+    start -o notify
+    for i in {1..40}; do append brokers/1 "num.io.threads=$((100 + i))" && echo accepted; done >"$W/bad" 2>&1 &
     writer=$!
     for i in {1..40}; do
         append brokers/2 "log.retention.ms=$i"
-        notify brokers/2
+        append clients/c "producer_byte_rate=$i"
     done
     wait $writer || true
     is "$(grep -c "$EINVAL" "$W/bad")" 40

@@ -72,5 +72,8 @@ def a_restored_backup_starts_no_deletion(c):
     c.intact('reborn')
     with c.mounted_with('noguard'):
         c.attempt('cp -r "$W/backup/admin" .')
+        c.settle()
+        c.intact('reborn')
+        c.sh('cp -r "$W/backup/admin/delete_topics/reborn" admin/delete_topics')
         c.shows('topics reborn', 'none')
     c.finish_deletions()

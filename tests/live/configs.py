@@ -33,8 +33,9 @@ def a_value_that_the_broker_rejects_is_refused(c):
 
 
 @story_on('znodes')
-def a_config_for_an_unknown_topic_gives_a_warning(c):
-    find('ordres', c.warning('echo segment.ms=800000 >> config/topics/ordres'))
+def only_a_document_is_stored_for_an_unknown_topic(c):
+    c.refused('echo segment.ms=800000 >> config/topics/ordres', 'ENOENT', 'ordres')
+    find('ordres', c.warning('''echo '{"version":1,"config":{"segment.ms":"800000"}}' > config/topics/ordres'''))
     c.sh('rm config/topics/ordres')
 
 

@@ -86,13 +86,14 @@ def an_unknown_topic_or_broker_is_refused(c):
 
 
 @story_on('kafka')
-def a_list_of_deletions_reports_each_failure(c):
+def a_list_of_deletions_reports_each_failure_and_deletes_nothing(c):
     c.topic('listed')
     command = write_json({'version': 1, 'topics': ['absent_a', 'listed', 'absent_b']}, 'admin/delete_topics/.data')
     errors = c.logged('errors', lambda: c.attempt(command))
     find('absent_a', errors)
     find('absent_b', errors)
-    c.shows('topics listed', 'none')
+    equal(c.ask('topics listed'), 'listed')
+    c.sh('mkdir admin/delete_topics/listed')
 
 
 @story_on('kafka')

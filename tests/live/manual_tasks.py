@@ -15,8 +15,7 @@ def examples(address, test, *replacements):
 
 def run(c, heading):
     # These brokers have only SHA-256.
-    with c.mounted_with('wait'):
-        c.sh('PASSWORD=secret ' + examples(f'guide/tasks.md#{heading}', 'manual_tasks.py', 'SHA-512=SHA-256'))
+    c.sh('PASSWORD=secret ' + examples(f'guide/tasks.md#{heading}', 'manual_tasks.py', 'SHA-512=SHA-256'))
 
 
 @story

@@ -193,8 +193,7 @@ def a_throttled_move_is_cancelled_and_later_completed(c):
 
 
 @story_on('znodes')
-def a_plan_for_an_unknown_topic_or_broker_gives_a_warning(c):
-    find('odrers', c.warning(write_plan('odrers', [1])))
+def a_plan_for_an_unknown_broker_gives_a_warning(c):
     moving(c)
     c.topic('mistyped')
     find(r'broker.* 9\b', c.warning(write_plan('mistyped', [9])))

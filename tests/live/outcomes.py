@@ -50,11 +50,9 @@ def a_refused_save_leaves_no_temporary_file_but_rm_stays_guarded(c):
 def the_record_names_each_topic_and_partition(c):
     for topic in ('listed_a', 'listed_b', 'listed_move'):
         c.topic(topic)
-    deletion = write_json({'version': 1, 'topics': ['listed_a', 'listed_typo', 'listed_b']}, 'admin/delete_topics/.data')
+    deletion = write_json({'version': 1, 'topics': ['listed_a', 'listed_b']}, 'admin/delete_topics/.data')
     line = find(r' user \d+ .*', c.logged('events', lambda: c.attempt(deletion)))
     find('listed_a.*listed_b', line)
-    if 'kafka' in c.traits:
-        find(r' in part \(listed_a, listed_b\)', line)
     c.shows('topics listed_b', 'none')
     find(r' user \d+ .*\(listed_move-0\)', c.logged('events', lambda: c.sh(write_plan('listed_move', [2]))))
     c.shows('replicas listed_move', '2')
@@ -92,7 +90,8 @@ def doubtful_writes_succeed_with_a_warning(c):
     c.sh(write_json({'partitions': 1, 'replication_factor': 2, 'config': {'min.insync.replicas': '2'}}, 'brokers/topics/placed_thin'))
     c.settle()
     find('WARN .*min.insync.replicas', c.warning(write_plan('placed_thin', [2])))
-    find('WARN .*empty value', c.warning(': > kafka-acl/Topic/doubt'))
+    c.sh(': > kafka-acl/Topic/doubt')
+    find('/kafka-acl/Topic/doubt: an empty value', c.sh('cat .state/lost_writes; echo none > .state/lost_writes'))
     c.shows('acls doubt', 'lee=ALLOW')
 
 

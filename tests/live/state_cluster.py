@@ -153,6 +153,7 @@ class Trio(Real):
         known = {
             **self.measured,
             'README': has('^tables/topics '), 'settled': has(r'\A\d+\n\Z'), 'errors': has(''), 'events': has(''),
+            'lost_writes': has(r'\A\Z'),
             'last': has('^/brokers/topics/orders '), 'undo': has('^#!/bin/sh'),
             'admin/create_topics': has('"topics"'), 'admin/delete_records': has('^# .*POSITION'), 'admin/throttle': 'none\n',
             'admin/max_moves': 'none\n', 'admin/topics': defines_topics,

@@ -80,12 +80,6 @@ def a_directory_without_partitions_gives_a_warning_whose_command_works(c):
     c.shows('replica-counts placed_from_bare', '1')
 
 
-@story_on('znodes')
-def a_marker_for_an_unknown_topic_gives_a_warning(c):
-    find('paymnets', c.warning('mkdir admin/delete_topics/paymnets'))
-    eventually(lambda: equal(c.exists('admin/delete_topics/paymnets'), False))
-
-
 @story
 def an_internal_topic_cannot_be_deleted(c):
     for command in ('mkdir admin/delete_topics/__consumer_offsets', 'touch admin/delete_topics/__consumer_offsets',

@@ -1,4 +1,4 @@
-"""--wait: a script that was rehearsed on a clone runs on a real cluster without reading .state/settled."""
+"""A script that was rehearsed on a clone runs on a real cluster without reading .state/settled."""
 from held import delete
 from slow_moves import slow_topics
 from story import equal, find, story, story_on, write_json, write_moves, write_plan
@@ -22,8 +22,7 @@ def create_and_delete(c, topic):
 
 @story
 def a_topic_is_deleted_and_created_again(c):
-    with c.mounted_with('wait'):
-        create_and_delete(c, 'placed_again')
+    create_and_delete(c, 'placed_again')
     c.shows('isr placed_again', '1,2/1,2')
     c.produce('placed_again', days=0)
     delete(c, 'placed_again')
@@ -35,9 +34,8 @@ def an_election_is_done_when_it_returns(c):
     c.sh(write_plan('awaited_leader', [2, 1]))
     c.shows('replicas awaited_leader', '2,1')
     c.shows('leaders awaited_leader', '1')
-    with c.mounted_with('wait'):
-        find('"leader":2', c.sh(elect(('awaited_leader', 0)) + '''
-            [ ! -e admin/preferred_replica_election ]; cat brokers/topics/awaited_leader/partitions/0/state'''))
+    find('"leader":2', c.sh(elect(('awaited_leader', 0)) + '''
+        [ ! -e admin/preferred_replica_election ]; cat brokers/topics/awaited_leader/partitions/0/state'''))
     c.shows('leaders awaited_leader', '2')
     delete(c, 'awaited_leader')
 
@@ -48,24 +46,23 @@ def elect(*partitions):
 
 
 @story
-def strict_refuses_a_list_with_one_mistyped_entry(c):
+def a_list_with_one_mistyped_entry_is_refused(c):
     known, no_topic, no_partition = ('strict', 0), ('strikt', 0), ('strict', 1)
     c.topic('strict', '1,2')
-    with c.mounted_with('wait=strict'):
-        c.refused('mkdir admin/delete_topics/strikt', 'ENOENT', 'strikt')
-        c.refused(write_json({'version': 1, 'topics': ['strict', 'strikt']}, 'admin/delete_topics/.data'), 'ENOENT', 'strikt')
-        c.refused(write_json({'version': 2, 'entity_path': 'topics/strikt'}, 'config/changes/config_change_'), 'ENOENT', 'strikt')
-        c.refused(write_moves({known: [2, 1], no_topic: [1]}), 'ENOENT', 'strikt')
-        c.refused(write_moves({known: [2, 1], no_partition: [1]}), 'EINVAL')
-        equal(c.ask('replicas strict'), '1,2')
-        c.sh(write_moves({known: [2, 1]}))
-        c.shows('replicas strict', '2,1')
-        c.refused(elect(known, no_topic), 'ENOENT', 'strikt')
-        c.refused(elect(known, no_partition), 'ENOENT')
-        equal(c.ask('leaders strict'), '1')
-        c.sh(elect(known))
-        c.shows('leaders strict', '2')
-        c.sh('mkdir admin/delete_topics/strict')
+    c.refused('mkdir admin/delete_topics/strikt', 'ENOENT', 'strikt')
+    c.refused(write_json({'version': 1, 'topics': ['strict', 'strikt']}, 'admin/delete_topics/.data'), 'ENOENT', 'strikt')
+    c.refused(write_json({'version': 2, 'entity_path': 'topics/strikt'}, 'config/changes/config_change_'), 'ENOENT', 'strikt')
+    c.refused(write_moves({known: [2, 1], no_topic: [1]}), 'ENOENT', 'strikt')
+    c.refused(write_moves({known: [2, 1], no_partition: [1]}), 'EINVAL')
+    equal(c.ask('replicas strict'), '1,2')
+    c.sh(write_moves({known: [2, 1]}))
+    c.shows('replicas strict', '2,1')
+    c.refused(elect(known, no_topic), 'ENOENT', 'strikt')
+    c.refused(elect(known, no_partition), 'ENOENT')
+    equal(c.ask('leaders strict'), '1')
+    c.sh(elect(known))
+    c.shows('leaders strict', '2')
+    c.sh('mkdir admin/delete_topics/strict')
     c.shows('topics strict', 'none')
 
 
@@ -82,19 +79,19 @@ def every_way_to_create_refuses_a_huge_count(c):
 
 
 @story_on('kafka')
-def every_way_to_create_waits_for_a_deletion_without_the_option(c):
+def every_way_to_create_waits_for_a_deletion_with_wait_none(c):
     c.topic('placed_unawaited')
-    for create in ways_to_create('placed_unawaited', TOPIC):
-        c.sh(f'mkdir admin/delete_topics/placed_unawaited; {create}')
-        c.shows('isr placed_unawaited', '1,2/1,2')
-        c.settle()
+    with c.mounted_with('wait=none'):
+        for create in ways_to_create('placed_unawaited', TOPIC):
+            c.sh(f'mkdir admin/delete_topics/placed_unawaited; {create}')
+            c.shows('isr placed_unawaited', '1,2/1,2')
+            c.settle()
     delete(c, 'placed_unawaited')
 
 
 @story_on('real', 'primary')
 def no_change_waits_for_a_move(c):
     with slow_topics(c, 'unawaited_a', 'unawaited_b'):
-        c.mount('wait')
         c.sh('echo 1K > .state/admin/throttle; echo 1 > .state/admin/max_moves')
         c.sh(write_plan('unawaited_a', [2]) + ';' + write_plan('unawaited_b', [2]))
         create_and_delete(c, 'placed_beside_move')

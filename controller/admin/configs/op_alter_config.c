@@ -244,6 +244,23 @@ static bool lacks_encoder_secret(const struct admin *a, const struct config_enti
     return !secret;
 }
 
+static int check_passwords(const struct admin *a, const struct entity_update *u, char **ret_why)
+{
+    g_autoptr(GPtrArray) keys = config_changed_keys(u->before, u->after);
+    for (guint i = 0; i < keys->len; i++) {
+        const char *key = keys->pdata[i], *value = g_hash_table_lookup(u->after, key);
+        const struct config_def *def = config_entity_def(&u->entity, key);
+        if (!def || def->type != TYPE_PASSWORD || !value)
+            continue;
+        if (!dynamic_broker_password_encoded(value))
+            return refuse_password(a, u, key, ret_why);
+        if (lacks_encoder_secret(a, &u->entity))
+            return explain(EINVAL, ret_why,
+                    "broker %s cannot decode %s, because its file has no password.encoder.secret", u->entity.name, key);
+    }
+    return 0;
+}
+
 static int validate_on_brokers(const struct admin *a, const struct entity_update *u, struct plan *plan, char **ret_why)
 {
     const struct config_entity *e = &u->entity;
@@ -253,11 +270,6 @@ static int validate_on_brokers(const struct admin *a, const struct entity_update
         const char *key = keys->pdata[i];
         const char *old = g_hash_table_lookup(u->before, key), *value = g_hash_table_lookup(u->after, key);
         const struct config_def *def = config_entity_def(e, key);
-        if (def && def->type == TYPE_PASSWORD && value && !dynamic_broker_password_encoded(value))
-            return refuse_password(a, u, key, ret_why);
-        if (def && def->type == TYPE_PASSWORD && value && lacks_encoder_secret(a, e))
-            return explain(EINVAL, ret_why,
-                    "broker %s cannot decode %s, because its file has no password.encoder.secret", e->name, key);
         if (def && (def->rule == RULE_SCRAM || (def->type == TYPE_PASSWORD && value)))
             g_ptr_array_remove_index(keys, i); /* Requests cannot carry a secret's stored form, so skip the key. */
         else if (!old || config_entity_parse_value(e, key, old, NULL, NULL) == 0)
@@ -297,7 +309,10 @@ void config_check_for_znodes(const struct admin *a, void *state, struct plan *pl
     int err = config_check(&u->entity, u->before, u->after, &why);
     if (err == 0)
         err = encode_value(a, u, &why);
-    if (err == 0 && a->strict && !u->is_accepted)
+    if (err == 0 && a->strict)
+        err = check_passwords(a, u, &why);
+    /* A value that a running broker rejects can still apply at its next start, so a hosted cluster may store it. */
+    if (err == 0 && a->as_live && !u->is_accepted)
         err = validate_on_brokers(a, u, plan, &why);
     if (err == 0)
         err = hosted_rules_check(a, u, u->op->broker, &why);

@@ -136,8 +136,7 @@ static void test_assignments(void **state)
             {.type = REQ_SET,
                     T "moving",
                     "{\"version\":1,\"partitions\":{\"0\":[3,1]}}",
-                    "set " T
-                    "moving@6 {\"version\":3,\"partitions\":{\"0\":[3,1]},\"adding_replicas\":{\"0\":[3]},"
+                    "set " T "moving@6 {\"version\":3,\"partitions\":{\"0\":[3,1]},\"adding_replicas\":{\"0\":[3]},"
                     "\"removing_replicas\":{\"0\":[1]},\"topic_id\":\"" ID_B "\"} (again)"},
             {.type = REQ_SET, T "none", "{\"partitions\":{\"0\":[1]}}", "ENOENT: topic none does not exist"},
     };
