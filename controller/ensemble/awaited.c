@@ -130,7 +130,7 @@ static enum verdict verdict_of(struct mirror *m, struct request *r)
     return mirror_exists(m, "/controller") ? verdict : MIN(verdict, VERDICT_BLOCKED);
 }
 
-/* A move can take hours, so --wait does not wait for it. */
+/* A move can take hours, so no write waits for it. */
 static gen_t held_by(const struct request *r)
 {
     return r->type == REQUEST_PLAN ? settle_background(r->gen) : r->gen;

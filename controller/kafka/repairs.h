@@ -1,6 +1,6 @@
 #pragma once
 /*
- * A hosted cluster repairs some damage that Kafka leaves after an edit by hand, and released scripts rely on that.
+ * A hosted cluster repairs some damage that Kafka leaves after an edit by hand, so that a test can go on.
  * A rehearsal must end as it would in production, so -o norepair turns these repairs off.
  *
  * Each repair is decided at one place. That place either repairs and gives the warning below, or does what Kafka 3.9.1

@@ -27,7 +27,7 @@ static bool own(const struct feed *f, const char *path, enum request_type a, enu
 }
 
 /* Whoever made the change must see the new attributes when it is answered. A polled commit names nobody, and
- * neither does a cover. With --wait, any commit can be the work that a change waits for. */
+ * neither does a cover. If changes wait, any commit can be the work that a change waits for. */
 static void attr(const struct feed *f, uint64_t ino)
 {
     if (f->edit || f->is_cover || f->m->waits || store_is_polled(f->m->config.store))
@@ -77,8 +77,8 @@ static void created(const struct feed *f, const struct change *c)
     }
     if (own(f, c->path, REQ_MKDIR, REQ_CREATE) || !known(f, c->parent_ino))
         return;
-    /* With --wait, the kernel has not cached the name's absence, and a late notice about the name would detach a shell
-     * that has entered the new directory. The next notice must still come after any listing that is being read. */
+    /* If changes wait, the kernel has not cached the name's absence, and a late notice about the name would detach a
+     * shell that has entered the new directory. The next notice must still come after any listing that is being read. */
     if (f->m->waits)
         notify_entry(f->n, c->parent_ino, NAME_OF_NOTHING, f->gen);
     else

@@ -20,7 +20,7 @@ struct awaited_deletions {
 
 struct deletion {
     char *topic;
-    gen_t gen; /* from settle_hold_now(); `.state/settled` and --wait block until it is released */
+    gen_t gen; /* from settle_hold_now(); `.state/settled` and the write block until it is released */
     int64_t began_ms;
 };
 

@@ -1,6 +1,6 @@
 #pragma once
 /*
- * With --wait on kafka://, this delays the reply to a deletion, and reads of `.state/settled`, until a cluster in
+ * On kafka://, this delays the reply to a deletion, and reads of `.state/settled`, until a cluster in
  * ZooKeeper mode has finished that deletion (fs/base/settle.h).
  *
  * Such a cluster responds to DeleteTopics, and drops the topic from Metadata, when the deletion begins. The name stays

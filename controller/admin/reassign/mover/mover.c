@@ -8,7 +8,7 @@
 /* ---- events ---- */
 
 /* Returns the value to pass to settle_hold() and settle_release() for the generation `gen` (fs/base/settle.h). On a
- * live cluster, that marks it as background work, which --wait does not wait for, because a move can take hours. */
+ * live cluster, that marks it as background work, which no write waits for, because a move can take hours. */
 static gen_t generation_to_hold(const struct mover *m, gen_t gen)
 {
     return m->state.config.kind.remote_brokers ? settle_background(gen) : gen;
