@@ -112,7 +112,7 @@ class Client:
 
     def step(self, done):
         self.serial += 1
-        kind, k = self.rng.choice(('topics', 'topics', 'offset', 'delete')), self.rng.randrange(4)
+        kind, k = self.rng.choice(('topics', 'topics', 'offset', 'directory')), self.rng.randrange(4)
         if kind == 'topics':
             name = f'config/topics/c{self.n}.{k}'
             after = json.dumps({'version': 1, 'config': {'retention.ms': str(self.serial)}}, separators=(',', ':')) + '\n'
@@ -120,7 +120,7 @@ class Client:
             name = f'consumers/g{self.n}/offsets/t/{k}'
             after = None if self.values.get(name) and self.rng.random() < 0.3 else f'{self.serial}\n'
         else:
-            name = f'admin/delete_topics/d{self.n}.{k}'
+            name = f'consumers/g{self.n}/d{k}'
             after = '' if self.values.get(name) is None else None
         before, outcome = self.values.get(name), True
         try:

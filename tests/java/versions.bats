@@ -39,8 +39,8 @@ works_with() {
     grep -q "broker 7 is there" "$M/.state/events"
     until_says "*broker 7 is gone*" cat "$M/.state/events"
     # from here
-    echo retention.ms=5 >>"$M/config/topics/t"
-    echo retention.ms=6 >>"$M/config/topics/t"
+    echo '{"version":1,"config":{"retention.ms":"5"}}' >"$M/config/topics/t"
+    echo '{"version":1,"config":{"retention.ms":"6"}}' >"$M/config/topics/t"
     rm "$M/config/changes/config_change_0000000000"
     shell "get /config/topics/t" "ls /config/changes"
     grep -qF '{"version":1,"config":{"retention.ms":"6"}}' "$W/shell"
