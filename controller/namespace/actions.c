@@ -182,7 +182,7 @@ static void plan_text(const struct actions *a, const struct request *r, struct p
     }
 }
 
-/* A password can miss its file, as in config/users/U/data. config_text.h judges configs. */
+/* A password can be written to the wrong file. config_text.h judges configs. */
 static void plan_write(const struct actions *a, const struct request *r, struct plan *ret)
 {
     plan_text(a, r, ret);

@@ -142,8 +142,11 @@ static int open_ignore_file(struct app *a, char **ret_why)
     if (input_read_text(file, MAX_IGNORE_FILE, &text, ret_why) < 0)
         return -EINVAL;
     g_autoptr(IgnoreList) patterns = ignore_parse(text, &why);
+    g_autofree char *complaint = why ? g_strdup_printf("%s: %s", file, why) : NULL;
     if (!patterns)
-        return explain(-EINVAL, ret_why, "%s: %s", file, why);
+        return explain(-EINVAL, ret_why, "%s", complaint);
+    if (complaint)
+        daemon_warn(complaint);
     bool is_descriptor = g_str_has_prefix(file, "/dev/fd/") || strcmp(file, "/dev/stdin") == 0;
     if (!is_descriptor && g_file_test(file, G_FILE_TEST_IS_REGULAR))
         a->health.ignore_file = a->ignored = g_canonicalize_filename(file, NULL);

@@ -128,9 +128,12 @@ passwords() {
     reason 'replace the whole value'
 }
 
-@test "text that only looks like a password is stored where it always was" {
+@test "text that only looks like a password is stored as it is" {
     begin
-    put_line consumers/data 'SCRAM-SHA-512=[password=hunter2]'
+    refused "$EPERM" put_line config/users/u/data 'SCRAM-SHA-512=[password=hunter2]'
+    run -1 grep hunter2 .state/errors
+    mkdir consumers/g
+    put_line consumers/g/.data 'SCRAM-SHA-512=[password=hunter2]'
     reason 'is stored in clear text'
     put_line config/brokers/1 '{"version":1,"config":{"my.a":"[password=hunter2]"}}'
     add config/brokers/1 'my.b=login[password=hunter2]' scram-sha-512=on scram-sha-512-plugin.enabled=true

@@ -164,7 +164,7 @@ P
     run -1 grep -qx retention.ms=5 "$M/.state/brokers/2/config/topics/t"
 }
 
-missing_topics() { sed -n 's/.* WARN .*\(topic .* does not exist\)/\1/p' "$M/.state/errors"; }
+missing_topics() { sed -n 's/.* \(WARN\|ENOENT\) .*: \(topic .* does not exist\)/\2/p' "$M/.state/errors"; }
 
 @test "a notification for a missing topic is refused, with the nearest name" {
     long=$(printf 'long.%.0s' {1..40})

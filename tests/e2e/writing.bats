@@ -100,13 +100,13 @@ print(json.dumps({"version":1,"partitions":{str(i):[1+i%3] for i in range(20000)
     is "$(value cleanup.policy)" compact
     echo cleanup.policy= >>"$F"
     is "$(field "$F" '.config | keys')" retention.ms
+    topic fresh '{"0":[1]}'
     echo segment.bytes=1048576 >>"$M/config/topics/fresh"
     is "$(field "$M/config/topics/fresh" '.config["segment.bytes"]')" 1048576
 }
 
 @test "what is only not so now is accepted" {
-    topic t '{"0":[77]}'
-    settle
-    is "$(assigned t 0)" 77
+    topic u '{"0":[77]}'
+    is "$(assigned u 0)" 77
     grep -q 'not running: 77' "$M/.state/errors"
 }

@@ -11,6 +11,7 @@ is where it dies (crash), fails (an errno) or does only half (short), until a ru
 After a crash the store must check, the next mount must come up, and what was asked for must be there whole or not at
 all: whole if it was acknowledged. After a failure the caller gets an errno that is documented, and then nothing has
 happened; or none, and then everything: at once, or where a log dir or a broker went down for it, after the next mount.
+An errno whose reason says that the change stays stored counts as none.
 The daemon lives and ends with status 0. A call that was only interrupted, or wrote half, is no failure at all.
 
 STRIDE (1): only every so many calls, from one that SEED chooses.
@@ -88,6 +89,10 @@ class Campaign:
         with open(self.cluster.path('.state/errors')) as f:
             return f.read()
 
+    def stays_stored(self):
+        """Whether the reason for a failure promises that the change itself was stored."""
+        return self.cluster.daemon and 'the change stays stored' in self.errors()[self.said:]
+
     def remount(self):
         """The audits that have waited for it; returns what is wrong."""
         last = self.pending[-1]
@@ -117,7 +122,7 @@ class Campaign:
             if not crash and ('ended with 1:' not in str(e) or 'kafkafs: ' not in str(e)):
                 point.add([str(e)])
         except OSError as e:
-            point.done = UNKNOWN if crash else REFUSED
+            point.done = UNKNOWN if crash else DONE if self.stays_stored() else REFUSED
             if e.errno not in (DEAD if crash else DOCUMENTED[self.kind]):
                 point.add([f'the caller got {errno.errorcode[e.errno]}'])
 
