@@ -77,8 +77,8 @@ static void created(const struct feed *f, const struct change *c)
     }
     if (own(f, c->path, REQ_MKDIR, REQ_CREATE) || !known(f, c->parent_ino))
         return;
-    /* If changes wait, the kernel has not cached the name's absence, and a late notice about the name would detach a
-     * shell that has entered the new directory. The next notice must still come after any listing that is being read. */
+    /* If changes wait, the kernel has not cached the name's absence, and a late notice about it would detach a shell
+     * that has entered the new directory. The next notice must still come after any listing that is being read. */
     if (f->m->waits)
         notify_entry(f->n, c->parent_ino, NAME_OF_NOTHING, f->gen);
     else

@@ -243,7 +243,7 @@ recreate() {
     refused "$ENOENT" put admin/delete_topics/.data '{"version":1,"topics":["x","d","y"]}'
     grep 'topic x does not exist' .state/errors
     reason 'topic y does not exist'
-    is "$(sent DeleteTopics) $(ls brokers/topics | xargs)" '3 d orders'
+    is "$(sent DeleteTopics) $(cd brokers/topics && echo *)" '3 d orders'
 }
 
 @test "a write without an answer is not repeated, but a throttled one is" {

@@ -28,8 +28,8 @@ copies() {
         settle
         begin_command
         sh -c "$1" "$S"
-        is "$(cd brokers/topics && echo *) $(ls admin/delete_topics config/changes | xargs)" \
-            'dir file saved admin/delete_topics: config/changes:' "after $1"
+        is "$(cd brokers/topics && echo *)" 'dir file saved' "after $1"
+        is "$(ls admin/delete_topics)$(ls config/changes)" '' "requests after $1"
         is "$(replicas_on_disk saved) $(field config/topics/saved .config)" '1/saved-0 2/saved-0 {"retention.ms":"5"}'
         reason 'WARN /admin/delete_topics/file: not copied: a saved delete marker'
         reason 'WARN /admin/reassign_partitions: not copied: topic missing does not exist'

@@ -409,7 +409,7 @@ static void save_shown_topics(const struct admin *a, void *state, struct plan *p
     }
 }
 
-/* Makes the write wait for the deletions. It skips those that a dead broker blocks, of which the user has been warned. */
+/* Makes the write wait for the deletions, except those that a dead broker blocks. The user was warned of those. */
 static void await_deletions(const struct admin *a, const GPtrArray *all, GHashTable *probes)
 {
     for (guint i = 0; i < all->len; i++) {
