@@ -47,6 +47,7 @@ def moves(c):
     run(c, 'Move partitions')
     c.shows('replicas parcels', '2,1')
     c.intact('parcels')
+    c.sh('echo none > .state/admin/throttle')
 
 
 @story
