@@ -47,3 +47,14 @@ accepts_what_changes_nothing() {
     start_kafkafs -o write,refresh=0
     accepts_what_changes_nothing
 }
+
+@test "a leftover log does not count, because the broker may be about to delete it" {
+    M=$H
+    apply 2,1 '["any","any"]'
+    kill_broker 1
+    apply 2 '["any"]'
+    start_broker 1
+    [ -d "$HOLDS/t-0" ]
+    refused "$EINVAL" apply 1 "[\"$HOLDS\"]"
+    reason 'is not the only log dir of broker 1'
+}

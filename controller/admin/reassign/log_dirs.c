@@ -10,6 +10,7 @@
 struct named_dir {
     const char *topic, *dir;
     int32_t partition, broker;
+    bool is_new; /* The broker is no replica yet. A log that it has is left over, and may be about to be deleted. */
 };
 
 static bool is_any(const cJSON *dir)
@@ -35,8 +36,8 @@ static char *add_named_dirs(GArray *named_dirs, const cJSON *entry)
         if (!cJSON_IsString(dir) || !broker || cJSON_GetArraySize(dirs) != cJSON_GetArraySize(replicas))
             return g_strdup_printf(
                     "%s-%d needs a path or \"any\" for each replica", text_clip(topic), partition->valueint);
-        g_array_append_vals(
-                named_dirs, &(struct named_dir){topic, dir->valuestring, partition->valueint, broker->valueint}, 1);
+        const struct named_dir named = {topic, dir->valuestring, partition->valueint, broker->valueint, false};
+        g_array_append_val(named_dirs, named);
     }
     return NULL;
 }
@@ -51,7 +52,7 @@ static char *why_dir_may_change(const struct inventory *v, const struct named_di
 {
     const struct broker_info *b = inventory_broker(v, w->broker);
     const struct partition_info *p = topic_partition_info(inventory_topic(v, w->topic), w->partition);
-    const struct replica_info *r = partition_replica(p, w->broker);
+    const struct replica_info *r = w->is_new ? NULL : partition_replica(p, w->broker);
     if (!p) /* Accept an unknown partition here. The reassignment itself refuses or skips it. */
         return NULL;
     if (!b || b->no_logs.err != 0 || b->disks.n == 0)
@@ -65,7 +66,7 @@ static char *why_dir_may_change(const struct inventory *v, const struct named_di
             w->broker, w->topic, w->partition);
 }
 
-static char *why_any_dir_may_change(struct query *q, const GArray *named_dirs)
+static char *why_any_dir_may_change(struct query *q, GArray *named_dirs)
 {
     g_autoptr(GHashTable) seen = g_hash_table_new(g_str_hash, g_str_equal);
     topic_names names = {0};
@@ -81,12 +82,13 @@ static char *why_any_dir_may_change(struct query *q, const GArray *named_dirs)
         return g_strdup_printf("the log dirs are unknown: %s", query_take_failure(q).why);
     /* Only brokers with a replica are asked for their log dirs, so the new replicas are added to the inventory. */
     for (guint i = 0; i < named_dirs->len; i++) {
-        const struct named_dir *w = &g_array_index(named_dirs, struct named_dir, i);
+        struct named_dir *w = &g_array_index(named_dirs, struct named_dir, i);
         struct topic_info *t = inventory_topic(&v, w->topic);
         struct partition_info *p = topic_partition_info(t, w->partition);
         if (!p && t && !t->gone && t->unknown.err != 0)
             return g_strdup_printf("the log dirs are unknown: %s", t->unknown.why);
-        if (p && !partition_replica(p, w->broker))
+        w->is_new = p && !partition_replica(p, w->broker);
+        if (w->is_new)
             add_replica(q, p, w->broker);
     }
     q->reader->logs(q, &v);
