@@ -89,9 +89,8 @@ class Campaign:
         with open(self.cluster.path('.state/errors')) as f:
             return f.read()
 
-    def stays_stored(self):
-        """Whether the reason for a failure promises that the change itself was stored."""
-        return self.cluster.daemon and 'the change stays stored' in self.errors()[self.said:]
+    def has_said(self, reason):
+        return self.cluster.daemon and reason in self.errors()[self.said:]
 
     def remount(self):
         """The audits that have waited for it; returns what is wrong."""
@@ -122,8 +121,9 @@ class Campaign:
             if not crash and ('ended with 1:' not in str(e) or 'kafkafs: ' not in str(e)):
                 point.add([str(e)])
         except OSError as e:
-            point.done = UNKNOWN if crash else DONE if self.stays_stored() else REFUSED
-            if e.errno not in (DEAD if crash else DOCUMENTED[self.kind]):
+            point.done = UNKNOWN if crash else DONE if self.has_said('the change stays stored') else REFUSED
+            start_failed = not crash and e.errno == errno.EINVAL and self.has_said('stays stored, but broker')
+            if e.errno not in (DEAD if crash else DOCUMENTED[self.kind]) and not start_failed:
                 point.add([f'the caller got {errno.errorcode[e.errno]}'])
 
     def round(self, n):
