@@ -122,7 +122,7 @@ class Campaign:
                 point.add([str(e)])
         except OSError as e:
             point.done = UNKNOWN if crash else DONE if self.has_said('the change stays stored') else REFUSED
-            start_failed = not crash and e.errno == errno.EINVAL and self.has_said('stays stored, but broker')
+            start_failed = not crash and e.errno == errno.EINVAL and self.has_said(' EINVAL /brokers/ids/')
             if e.errno not in (DEAD if crash else DOCUMENTED[self.kind]) and not start_failed:
                 point.add([f'the caller got {errno.errorcode[e.errno]}'])
 
