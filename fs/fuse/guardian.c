@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <glib.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdbool.h>
 #include <stdlib.h>
@@ -97,6 +98,7 @@ static void guard(pid_t daemon_pid, int from_daemon, const sigset_t *death, bool
     struct guarded mount = {0};
     if (!receive_mount(3, &mount))
         _exit(0);
+    close(3); /* This tells the daemon that it is guarded. */
     /* Anybody may send this signal. The one that counts comes from the kernel, with the daemon's pid. A daemon with a
      * stuck thread stays our parent. */
     while (getppid() == daemon_pid && (sigwaitinfo(death, &info) < 0 || info.si_pid != daemon_pid))
@@ -138,6 +140,9 @@ int guardian_watch(const char *mountpoint)
         g_autofree char *line = g_strdup_printf("%s %s", minor, mountpoint);
         rc = write(to_guardian, line, strlen(line)) < 0 ? -errno : 0; /* an empty pipe takes all of it */
     }
+    /* The guardian would miss a death that came before it was ready. POLLERR shows that it has closed the pipe. */
+    if (rc == 0)
+        (void)TEMP_FAILURE_RETRY(poll(&(struct pollfd){.fd = to_guardian}, 1, -1));
     close(to_guardian);
     to_guardian = -1;
     return rc;

@@ -12,7 +12,8 @@
  * detaches the mount of a daemon that has died (-o auto_unmount). */
 int guardian_begin(bool unmounts);
 /* Tells it which mount it is about: the one on top of `mountpoint` (absolute). 0 or -errno: -ENOENT (no kafkafs is
- * mounted there), -EPIPE (the guardian has died; SIGPIPE must be ignored). Once. */
+ * mounted there), -EPIPE (the guardian has died; SIGPIPE must be ignored). Once. It returns when the
+ * guardian is ready. */
 int guardian_watch(const char *mountpoint);
 /* The mount is gone: it is not needed any more. Nothing if there is none. */
 void guardian_end(void);

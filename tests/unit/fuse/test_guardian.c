@@ -176,10 +176,22 @@ static void test_stuck(void **state)
     expect_release(live_until_stuck);
 }
 
+static void start_late(void)
+{
+    g_usleep(200 * G_TIME_SPAN_MILLISECOND);
+}
+
+/* On a busy machine, the daemon can mount before its guardian has run at all. */
+static void live_with_a_late_guardian(int report)
+{
+    pthread_atfork(NULL, NULL, start_late);
+    live_until_stuck(report);
+}
+
 /* A forced unmount would abort the connection of the other mount. */
 static void test_stuck_after_a_lazy_unmount(void **state)
 {
-    pid_t daemon = start_daemon(live_until_stuck);
+    pid_t daemon = start_daemon(live_with_a_late_guardian);
     int rc = heard();
     if (rc == 1) {
         end_daemon(daemon);
@@ -196,6 +208,11 @@ static void test_stuck_after_a_lazy_unmount(void **state)
     end_daemon(daemon);
     close(other.fd);
     close(busy);
+}
+
+static void test_stuck_with_a_late_guardian(void **state)
+{
+    expect_release(live_with_a_late_guardian);
 }
 
 static void test_stuck_on_an_old_kernel(void **state)
@@ -332,6 +349,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
             TEST(test_stuck),
             TEST(test_stuck_after_a_lazy_unmount),
+            TEST(test_stuck_with_a_late_guardian),
             TEST(test_stuck_on_an_old_kernel),
             TEST(test_orderly_end),
             TEST(test_keeps_nothing_open),
