@@ -108,7 +108,7 @@ struct client_question {
     int limit_ms;        /* the timeout that applies */
     int64_t deadline_ms; /* CLOCK_MONOTONIC; 0: none */
     bool asks_for_all;   /* as it was last sent (auto_creation.h) */
-    int64_t left_ms;     /* of the timeout, while a read waits to be sent again */
+    int64_t left_ms;     /* the part of the timeout that earlier connections have not used */
 };
 
 static inline bool client_question_has_deadline(const struct client_question *q)

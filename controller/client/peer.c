@@ -113,8 +113,10 @@ static void send_question(struct peer *p, struct client_question *q)
         const void *body = auto_creation_request(p->context, q);
         if (q->asks_for_all && q->limit_ms > 0 && !client_question_has_deadline(q))
             q->limit_ms = timeouts_response_ms(&p->context->timeouts, CLIENT_LARGE_RESPONSE);
+        if (!q->sent)
+            q->left_ms = q->limit_ms;
         if (q->limit_ms > 0 && !client_question_has_deadline(q))
-            q->deadline_ms = monotonic_ms() + (q->sent ? q->left_ms : q->limit_ms);
+            q->deadline_ms = monotonic_ms() + q->left_ms;
         q->sent = true;
         q->version = version;
         q->connection = p->connection;

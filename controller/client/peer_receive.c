@@ -73,13 +73,14 @@ static int64_t measure_work(struct peer *p, const struct sent *s)
     return MAX(p->first_byte_us - began_us, 0);
 }
 
-/* On a slow link, a read can wait long behind a large response. */
+/* On a slow link, a read can wait long behind a large response. A read that was sent again does not regain the time
+ * that it has used, or the newer reads behind it would time out together with it. */
 static void extend_later_reads(const struct peer *p)
 {
     for (const GList *l = p->sent.head ? p->sent.head->next : NULL; l; l = l->next) {
         struct client_question *q = ((struct sent *)l->data)->question;
         if (q && q->deadline_ms != 0 && !client_question_has_deadline(q))
-            q->deadline_ms = MAX(q->deadline_ms, monotonic_ms() + q->limit_ms);
+            q->deadline_ms = MAX(q->deadline_ms, monotonic_ms() + q->left_ms);
     }
 }
 

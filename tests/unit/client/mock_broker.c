@@ -88,6 +88,7 @@ static bool answer(struct connection *c, const uint8_t *data, size_t len, int n)
     bool goes_on = true;
     if (h.request == b->ignores) {
         b->ignored++;
+        c->stuck = true;
     } else if (h.request == &ApiVersionsRequest_message) {
         answer_versions(b, fd, &h, memory);
     } else if (h.request == &SaslHandshakeRequest_message || h.request == &SaslAuthenticateRequest_message) {

@@ -125,6 +125,49 @@ static void a_read_ends_with_the_write_that_it_serves(void **state)
     broker_stop(&b);
 }
 
+/* Asks another question on the connection of `a`, and returns when it has been sent. */
+static void send_behind(struct attempt *a, struct attempt *next, const struct wire_message *request, int limit_ms)
+{
+    *next = (struct attempt){.q = {.request = request, .memory = a->q.memory, .answer = note, .limit_ms = limit_ms}};
+    next->q.body = wire_new(a->q.memory, request);
+    peer_ask(a->peer, &next->q);
+    while (!next->q.sent)
+        step(a);
+}
+
+/* Without a controller, two requests hang. The second was sent a moment later, so it moves to the next connection. If
+ * it got its whole timeout back there, the next request would time out with it, although the broker would answer. */
+static void a_read_that_is_sent_again_keeps_only_the_rest_of_its_time(void **state)
+{
+    enum { LIMIT_MS = 4000, GAP_MS = 3 };
+    struct broker b;
+    struct attempt a, first, second, next;
+    broker_start(&b, GOOD);
+    b.ignores = &DescribeClusterRequest_message;
+    begin(&a, "", false, "127.0.0.1", b.port);
+    while (!a.said)
+        step(&a);
+    send_behind(&a, &first, &DescribeClusterRequest_message, LIMIT_MS);
+    now_ms += GAP_MS;
+    send_behind(&a, &second, &DescribeClusterRequest_message, LIMIT_MS);
+    now_ms += LIMIT_MS - GAP_MS;
+    peer_work(a.peer);
+    assert_non_null(first.said);
+    while (!peer_is_open(a.peer))
+        step(&a);
+    send_behind(&a, &next, &MetadataRequest_message, LIMIT_MS);
+    second.peer = a.peer;
+    gives_up_after(&second, GAP_MS, "got no response");
+    while (!next.said)
+        step(&a);
+    assert_string_equal(next.said, "a response");
+    end(&a);
+    g_free(first.said);
+    g_free(second.said);
+    g_free(next.said);
+    broker_stop(&b);
+}
+
 static void remote_reads_count_until_the_broker_has_given_up(void **state)
 {
     enum { SEARCHES = 4, BROKER_TIMEOUT_MS = 30000 };
@@ -228,6 +271,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(a_slow_lookup_is_not_the_brokers_silence),
             cmocka_unit_test(a_read_ends_with_the_write_that_it_serves),
+            cmocka_unit_test(a_read_that_is_sent_again_keeps_only_the_rest_of_its_time),
             cmocka_unit_test(remote_reads_count_until_the_broker_has_given_up),
             cmocka_unit_test(a_broker_that_ignores_a_request), cmocka_unit_test(a_connection_that_does_not_open)};
     return cmocka_run_group_tests(tests, NULL, NULL);
