@@ -241,6 +241,8 @@ static bool await_controller(struct batch *b, struct reading *ret)
         read_quorum(r, b->quorum, &offset, &why);
     r->controller_is_silent = why != NULL;
     if (why) {
+        if (b->quorum) /* It may hang too, and the parts would then time out behind it. */
+            request_wait(b->quorum);
         ret->err = explain(ETIMEDOUT, &ret->why, "the controller does not answer (%s)", why);
         return false;
     }

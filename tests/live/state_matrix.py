@@ -173,19 +173,36 @@ def follow(c, *mounts):
 
 
 @contextlib.contextmanager
-def without_requests(c, name, missing):
-    faults = c.dir / f'{name}-faults'
-    faults.mkdir()
-    (faults / 'only.ApiVersions').write_text(' '.join(request for request in kafka_wire.NAMES.values() if not missing(request)))
-    if missing('DescribeQuorum'):  # nothing else shows KRaft either
-        (faults / 'add.ApiVersions').write_text('{"FinalizedFeatures": []}')
-    command = [sys.executable, Path(kafka_wire.__file__).with_name('kafka_proxy.py'), faults, str(c.servers.port(3, 'PLAINTEXT'))]
+def proxied(c, name, faults):
+    """Yields the URL of a proxy with these faults, which kafka_proxy.py describes."""
+    directory = c.dir / f'{name}-faults'
+    directory.mkdir()
+    for fault, text in faults.items():
+        (directory / fault).write_text(text)
+    command = [sys.executable, Path(kafka_wire.__file__).with_name('kafka_proxy.py'), directory, str(c.servers.port(3, 'PLAINTEXT'))]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as proxy:
         try:
-            with c.second_mount(name, f'kafka://127.0.0.1:{proxy.stdout.readline().strip()}', 'write') as m:
-                yield m
+            yield f'kafka://127.0.0.1:{proxy.stdout.readline().strip()}'
         finally:
             proxy.kill()
+
+
+@contextlib.contextmanager
+def without_requests(c, name, missing):
+    faults = {'only.ApiVersions': ' '.join(request for request in kafka_wire.NAMES.values() if not missing(request))}
+    if missing('DescribeQuorum'):  # nothing else shows KRaft either
+        faults['add.ApiVersions'] = '{"FinalizedFeatures": []}'
+    with proxied(c, name, faults) as url, c.second_mount(name, url, 'write') as m:
+        yield m
+
+
+def a_hanging_controller_does_not_make_the_brokers_slow(c):
+    """One request to the controller fails at once with REQUEST_TIMED_OUT, and the other one hangs."""
+    with proxied(c, 'hanging', {'error.ListPartitionReassignments': '7', 'held.DescribeQuorum': ''}) as url:
+        done = subprocess.run([c.kafkafs, '--cat', url, 'brokers/topics/orders/.data'], capture_output=True, text=True, timeout=120)
+    find('ETIMEDOUT /admin/reassign_partitions', done.stderr)
+    assert 'responds slowly' not in done.stderr, done.stderr
+    find('"partitions"', done.stdout)
 
 
 def requests_are_missing(c, column, missing):
@@ -382,6 +399,7 @@ def dedicated_controllers(run):
     # the proxy knows only the messages of Kafka 3.9
     test('every file of .state: no_dirs', requests_are_missing, c, 'no_dirs', lambda name: name == 'DescribeLogDirs')
     test('every file of .state: bare', requests_are_missing, c, 'bare', lambda name: name not in ('ApiVersions', 'Metadata'))
+    test('a hanging controller does not make the brokers count as slow', a_hanging_controller_does_not_make_the_brokers_slow, c)
 
     active, standby = (101, 100) if healthy['controller/broker'] == '101' else (100, 101)
     test('safe_to_stop: a standby controller has just frozen', a_frozen_node_does_not_count, c, standby, 'quorum')
