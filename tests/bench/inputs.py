@@ -109,8 +109,11 @@ def ignore_file(run, d, n):
     return command('--check', save(d + '/dump', ROOTS, users(n, '1MB')), '--ignore', ignored)
 
 
-def written(run, d, path, text, piece=None):
+def written(run, d, path, text, piece=None, partitions=0):
     cluster = mounts.Cluster(1, d)
+    if partitions:
+        with open(cluster.m + '/.state/admin/create_topics', 'w') as f:
+            f.write(f'{{"topics":{{"t":{{"partitions":{partitions},"replication_factor":1}}}}}}\n')
     before = run.processor(cluster.p.pid)
     with open(cluster.m + path, 'wb', buffering=0) as f:
         for at in range(0, len(text), piece or len(text)):
@@ -132,8 +135,8 @@ def lines_through_cat(run, d, n):
 
 
 def plan(run, d, n):
-    entries = ','.join(f'{{"topic":"t{i}","partition":0,"replicas":[1]}}' for i in range(n))
-    return written(run, d, '/admin/reassign_partitions', f'{{"version":1,"partitions":[{entries}]}}\n')
+    entries = ','.join(f'{{"topic":"t","partition":{i},"replicas":[1]}}' for i in range(n))
+    return written(run, d, '/admin/reassign_partitions', f'{{"version":1,"partitions":[{entries}]}}\n', partitions=n)
 
 
 # the larger size, in znodes, lines or entries
