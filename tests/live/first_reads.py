@@ -83,7 +83,8 @@ def a_walk_fails_in_time_if_the_broker_stays_silent(c):
 @suite('first-reads', stage='extended')
 def with_an_authorizer(run):
     c = run.cluster(Real, run.judge('4.4.0'), 'first-reads')
-    c.servers = Kraft(c.dir, '4.4.0', f'{SETTINGS}{Kraft.AUTHORIZER}', LISTENERS)
+    # A pause must not fence the only broker, because the next --run could not start then.
+    c.servers = Kraft(c.dir, '4.4.0', f'{SETTINGS}{Kraft.AUTHORIZER}broker.session.timeout.ms=600000\n', LISTENERS)
     c.servers.start(1)
     c.source = f'kafka://{c.address(1)}'
     c.attach()

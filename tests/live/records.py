@@ -30,7 +30,9 @@ def a_deletion_that_times_out_after_it_has_deleted_is_done(c):
     leader, follower = (2, 1) if c.servers.controller == 2 else (1, 2)  # without the controller nothing is sent
     read_topic(c, 'stalled', f'{leader},{follower}/{leader},{follower}')
     with c.mounted_with('noguard'), c.servers.frozen(follower):
-        find('not every follower has confirmed', c.logged('errors', lambda: c.sh(f'echo stalled 0 4 > {TRIM}')))
+        logged = c.logged('errors', lambda: c.sh(f'echo stalled 0 4 > {TRIM}'))
+    if 'kraft' not in c.traits:  # KRaft may fence the follower first, and the leader then no longer waits for it.
+        find('not every follower has confirmed', logged)
     equal(counts(c, 'stalled'), '16 5')
     delete(c, 'stalled')
 
