@@ -4,7 +4,7 @@ load ../lib/mount
 
 setup() { new_cluster; }
 teardown() {
-    [ -z "${TRACER-}" ] || kill -9 "$TRACER" || true
+    [ -z "${TRACER-}" ] || { kill -9 "$TRACER"; wait "$TRACER"; } || true # It keeps the mount busy until it has ended.
     [ -z "${MOUNTED-}" ] || umount -l "$MOUNTED" || true
     end_cluster
 }

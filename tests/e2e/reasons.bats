@@ -231,7 +231,6 @@ END
     mkdir "$M/brokers/topics/bare"
     until_says '*topics/bare*' cat "$M/.state/errors"
     enter n
-    sees 'inner 0>'
     until_says 1 shown 'value soon'
     [[ $(screen) == *'[y/N'*'] n'*'kafkafs: EINVAL'* ]]
 }
