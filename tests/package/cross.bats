@@ -27,7 +27,7 @@ setup() {
 }
 
 @test "it looks up a broker, logs in and mounts it" {
-    start_hosted
+    start_hosted -o listen=127.0.0.1 # qemu-user has no sock_diag, so it cannot tell whose a connection is.
     start_proxy
     echo secret >"$P/expect.SaslAuthenticate"
     printf '%s\n' security.protocol=SASL_PLAINTEXT sasl.mechanism=PLAIN sasl.username=anna sasl.password=secret >"$W/login"
