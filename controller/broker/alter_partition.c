@@ -181,8 +181,8 @@ static bool partition_answered(struct broker *b, const struct alter_partition *p
     }
     b->env->event(b->env->ctx, "broker %d %s-%d isr change refused: %s", b->id, r->topic->name, r->partition,
             kafka_error_name(p->error));
-    /* With -o norepair, no new epoch follows an outdated version, so every further proposal would be refused too. */
-    if (p->error == KERR_FENCED_LEADER_EPOCH || (p->error == KERR_INVALID_UPDATE_VERSION && b->env->norepair)) {
+    /* No new epoch follows an outdated version, so every further proposal would be refused too. */
+    if (p->error == KERR_FENCED_LEADER_EPOCH || p->error == KERR_INVALID_UPDATE_VERSION) {
         isr_fenced(b, r);
         return true;
     }

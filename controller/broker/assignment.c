@@ -54,7 +54,7 @@ void assignments_check(struct broker *b, struct request_work *w)
         if (!r || r->role == REPLICA_OFFLINE || !begins_assignment(r, s))
             continue;
         /* Kafka goes on refusing the new topic until it restarts, even if the old directory was removed meanwhile. */
-        if (b->env->norepair && r->dir >= 0 && topic_ids_differ(r->topic->id, s->topic->id))
+        if (r->dir >= 0 && topic_ids_differ(r->topic->id, s->topic->id))
             continue;
         r->topic_czxid = s->topic->czxid;
         /* An empty directory must never take the place of one with messages, which may only have been renamed. */

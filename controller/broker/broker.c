@@ -257,11 +257,6 @@ int32_t broker_controller_id(const struct broker *b)
     return b->controller_id;
 }
 
-bool broker_repairs(const struct broker *b)
-{
-    return !b->env->norepair;
-}
-
 bool broker_dir_online(const struct broker *b, int dir)
 {
     return b->rm.dirs[dir].online;
@@ -280,6 +275,7 @@ static void fill_view(const struct replica *r, struct replica_view *ret)
             .dir = r->dir,
             .leader_epoch = r->leader_epoch,
             .partition_epoch = r->partition_epoch,
+            .topic_czxid = r->assigned ? r->topic_czxid : 0,
             .isr = r->isr,
             .replicas = r->replicas};
 }

@@ -66,7 +66,6 @@ enum broker_timer {
 struct broker_env {
     void *ctx;
     struct full_logs *full_logs; /* NULL: no log of the cluster holds messages */
-    bool norepair;               /* -o norepair: controller/kafka/repairs.h */
     /* Starts a batch in its log dir and takes it over; the same batch comes back in broker_disk_done(). Batches of one
      * dir are done in order. */
     void (*disk)(void *ctx, struct disk_batch *batch, gen_t gen);
@@ -160,10 +159,10 @@ struct replica_view {
     enum replica_role role;
     int dir; /* index of the log dir, -1: none */
     int32_t leader_epoch, partition_epoch;
+    int64_t topic_czxid;         /* of the topic's znode when the broker last took a state; 0 before the first */
     struct broker_ids *isr;      /* a leader's; NULL otherwise */
     struct broker_ids *replicas; /* NULL before the first state */
 };
-bool broker_repairs(const struct broker *b);          /* false with -o norepair */
 int32_t broker_controller_id(const struct broker *b); /* as last heard, -1: none */
 bool broker_deletion_paused(const struct broker *b);
 bool broker_dir_online(const struct broker *b, int dir);

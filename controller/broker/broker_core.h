@@ -19,8 +19,7 @@ enum item_action {
     MAKE_LOG_ONLY, /* the leader is not alive: the log is made, the state is not applied (KAFKA-1647) */
     RECORD_ID,     /* the only news is the topic id */
     DELETE_LOG,
-    SET_ASIDE, /* at start: the directory of another topic of that name */
-    CLEAR_UP,  /* at start: a torn directory of a replica that lives in another dir */
+    CLEAR_UP, /* at start: a torn directory of a replica that lives in another dir */
     MOVE_LOG,
     CHECK_LOG,
 };
@@ -167,8 +166,6 @@ void replica_change_role(struct broker *b, struct replica *r, enum replica_role 
 void replica_remove(struct broker *b, struct replica *r); /* frees it */
 /* Its directory in that log dir, newly allocated. */
 char *replica_path(const struct broker *b, int dir, const char *topic, int32_t partition);
-/* Returns whether the directory of an earlier topic stays in the place of a new topic's replica, as in Kafka. */
-bool keeps_earlier_directories(const struct broker *b);
 
 /* ---- read_tree.c ---- */
 int32_t read_controller_epoch(const struct broker *b);               /* 0: there is none */
@@ -176,6 +173,7 @@ int64_t read_broker_epoch(const struct broker *b, int32_t id);       /* -1: no b
 int64_t read_topic_czxid(const struct broker *b, const char *topic); /* -1: there is no such topic */
 /* Newly allocated; "" if the topic has none, or is not there. */
 char *read_topic_id(const struct broker *b, const char *topic);
+bool read_is_assigned(const struct broker *b, const char *topic, int32_t partition, int32_t broker);
 
 /* ---- isr.c ---- */
 void isr_init(struct broker *b);

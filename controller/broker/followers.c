@@ -73,9 +73,11 @@ void broker_fetch(struct broker *b, const struct fetch_request *request, gen_t g
 
 void isr_became_leader(struct broker *b, struct replica *r, gen_t gen)
 {
-    /* With -o norepair, the controller leaves members that are no replicas in the ISR. They never fetch. */
-    for (uint32_t i = 0; b->env->norepair && i < r->isr->n; i++)
-        if (!broker_ids_contain(r->replicas, r->isr->id[i]))
+    /* Members that an edit has taken out of the assignment never fetch. Those that a move drops are still in the
+     * topic's znode, and the controller removes them itself. */
+    for (uint32_t i = 0; i < r->isr->n; i++)
+        if (!broker_ids_contain(r->replicas, r->isr->id[i]) &&
+                !read_is_assigned(b, r->topic->name, r->partition, r->isr->id[i]))
             isr_add_follower(b, r, &(struct isr_follower){.id = r->isr->id[i], .epoch = -1, .leaves = true}, gen);
     if (g_hash_table_size(b->isr.early) == 0)
         return;

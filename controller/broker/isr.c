@@ -3,7 +3,7 @@
  *
  * No data moves here, so a follower that has applied the leader's epoch has caught up, and its leader proposes it: to
  * the controller (alter_partition.c), or by a write of its own (isr_write.c). What makes a set smaller, a dead broker
- * or a failed log dir, is seen by the controller. Only with -o norepair can a running member fail to follow, and the
+ * or a failed log dir, is seen by the controller. After an edit by hand, a running member can fail to follow, and the
  * leader then proposes a set without it (maybeShrinkIsr).
  */
 #include "controller/broker/isr.h"

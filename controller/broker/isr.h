@@ -6,7 +6,7 @@
 struct isr_follower {
     int32_t id;
     int64_t epoch;
-    bool leaves; /* only with -o norepair */
+    bool leaves;
 };
 
 /* What a leader knows about its followers that are out of sync. */

@@ -8,30 +8,6 @@ static const struct partition_state *state_of(const struct request_work *w, uint
     return g_ptr_array_index(w->cause->request->partition_states, index);
 }
 
-static bool ids_differ(const struct replica *r, const struct partition_state *s)
-{
-    return topic_ids_differ(r->topic->id, s->topic->id);
-}
-
-static bool is_in_tree(const struct broker *b, const struct topic_ref *topic)
-{
-    g_autofree char *id = read_topic_id(b, topic->name);
-
-    return strcmp(id, topic->id) == 0;
-}
-
-/* A new controller may bring a later state of the leader epoch that the broker already has: somebody wrote it by
- * hand, or the answer to the change was lost. Kafka refuses such a state, and its leader then proposes in vain
- * until the next epoch. */
-static bool is_later_state(const struct broker *b, const struct replica *r, const struct partition_state *s)
-{
-    if (b->env->norepair || !r || r->leader_epoch == LEADER_EPOCH_NONE || s->leader != r->leader ||
-            s->partition_epoch <= r->partition_epoch)
-        return false;
-    return r->role == REPLICA_LEADER ||
-           (r->role == REPLICA_FOLLOWER && metadata_cache_has_broker(b->metadata, s->leader));
-}
-
 /* The leader is the same, the leader epoch too, and still the state is another one: it was removed or rewritten by
  * hand. (Or the controller sent it before it did this leader's last change. Then it knows better already.) Only
  * leaders are asked: a follower does not keep the in-sync set. */
@@ -55,22 +31,12 @@ static enum kafka_error choose_action(
         return KERR_KAFKA_STORAGE_ERROR;
     if (r && r->busy) /* named twice in one request */
         return KERR_STALE_CONTROLLER_EPOCH;
-    if (r && ids_differ(r, s)) {
-        /* The topic is new. Its predecessor was removed by hand, or this replica was moved away while the broker was
-         * down. What is left of it is set aside and not adopted. The request that said "new" may be lost with its
-         * controller, so the tree is asked. With -o adopt or -o norepair everything stays in its place, and the
-         * answer is Kafka's. */
-        if (keeps_earlier_directories(b) || (!s->is_new && !is_in_tree(b, s->topic)))
-            return KERR_INCONSISTENT_TOPIC_ID;
-        held = LEADER_EPOCH_NONE;
-    }
-    if (s->leader_epoch < held) /* Kafka answers this, and the next two cases, as if the state were known */
+    if (r && topic_ids_differ(r->topic->id, s->topic->id)) /* The directory is left over from an earlier topic. */
+        return KERR_INCONSISTENT_TOPIC_ID;
+    /* Kafka answers as if such a state were known. Another code tells start_one() that this replica cannot follow. */
+    if (s->leader_epoch < held || (r && s->leader_epoch == held && (s->leader != r->leader || is_other_state(r, s))))
         return KERR_FENCED_LEADER_EPOCH;
-    if (r && s->leader_epoch == held && s->leader != r->leader)
-        return KERR_NOT_LEADER_OR_FOLLOWER;
-    if (r && s->leader_epoch == held && is_other_state(r, s))
-        return KERR_FENCED_LEADER_EPOCH;
-    if (s->leader_epoch == held && !is_later_state(b, r, s)) {
+    if (s->leader_epoch == held) {
         if (!r || *r->topic->id || !*s->topic->id)
             return KERR_STALE_CONTROLLER_EPOCH;
         *ret = RECORD_ID;
@@ -83,25 +49,6 @@ static enum kafka_error choose_action(
     else
         *ret = metadata_cache_has_broker(b->metadata, s->leader) ? MAKE_FOLLOWER : MAKE_LOG_ONLY;
     return KERR_NONE;
-}
-
-/* Gives the replica the topic of the request: another topic of the same name, or the same one with the id that it
- * lacked. True if the log's directory has to be changed. */
-static bool adopt_topic(struct broker *b, struct replica *r, const struct partition_state *s)
-{
-    bool other = ids_differ(r, s);
-    bool news = other || (!*r->topic->id && *s->topic->id);
-
-    if (other) {
-        replica_change_role(b, r, REPLICA_NONE);
-        replica_forget_state(r);
-        r->removed = false;
-    }
-    if (news) {
-        topic_ref_unref(r->topic);
-        r->topic = topic_ref_ref(s->topic);
-    }
-    return news;
 }
 
 /* Gives the log a dir, and asks for it there. The replica is offline if there is no dir left. */
@@ -146,13 +93,8 @@ static void start_one(struct broker *b, struct request_work *w, uint32_t index)
     enum item_action action;
     enum kafka_error error = choose_action(b, r, s, &action);
 
-    bool is_fenced = error == KERR_FENCED_LEADER_EPOCH || error == KERR_NOT_LEADER_OR_FOLLOWER;
-    if (b->env->norepair && (is_fenced || error == KERR_INCONSISTENT_TOPIC_ID))
+    if (error == KERR_FENCED_LEADER_EPOCH || error == KERR_INCONSISTENT_TOPIC_ID)
         fetch_add_refusal(b, s);
-    if (is_fenced) {
-        control_response_fence(w->response, index, error, r->leader_epoch);
-        return;
-    }
     if (error != KERR_NONE) {
         /* The state is known here, but the leader may have been restarted since, and then it does not know this
          * follower. (In Kafka a follower fetches all the time.) */
@@ -175,12 +117,14 @@ static void start_one(struct broker *b, struct request_work *w, uint32_t index)
     if (r->dir < 0)
         r->removed = is_elsewhere(b, s);
     bool had_log = r->dir >= 0;
-    bool told = adopt_topic(b, r, s);
     struct work_item *item = request_work_add(w, index, r, action);
     item->existing = had_log;
     r->busy = true;
-    if (told)
+    if (!*r->topic->id && *s->topic->id) { /* The directory lacks the topic's id. */
+        topic_ref_unref(r->topic);
+        r->topic = topic_ref_ref(s->topic);
         r->present = false;
+    }
 }
 
 static void place_logs(struct broker *b, struct request_work *w, bool of_leaders)
@@ -252,9 +196,9 @@ static void finish_one(struct broker *b, struct request_work *w, struct work_ite
             replica_remove(b, r);
         return;
     }
-    /* This broker has heard of its own change before the request came. In a later leader epoch a lower number is
-     * no older state: somebody removed the node, and its versions began anew. (Kafka skips that state, too.) */
-    bool older = (s->leader_epoch == r->leader_epoch || b->env->norepair) && s->partition_epoch < r->partition_epoch;
+    /* This broker has heard of its own change before the request came, or somebody has removed the state, so that its
+     * versions began anew. Kafka skips the state in both cases. */
+    bool older = s->partition_epoch < r->partition_epoch;
     if (older && s->leader_epoch > r->leader_epoch)
         fetch_add_refusal(b, s);
     if (item->action == RECORD_ID || older)

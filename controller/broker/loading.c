@@ -1,6 +1,5 @@
 /* What a broker finds in its log dirs, and what becomes of it (LogManager.loadLogs, handleLogDirFailure). */
 #include "controller/broker/broker_core.h"
-#include "controller/kafka/repairs.h"
 #include "controller/kafka/znodes.h"
 #include <errno.h>
 #include <string.h>
@@ -69,19 +68,8 @@ static void loading_done(struct broker *b, struct request_work *w, struct work_i
     /* of the task, not of the replica: two items may be about one replica, and the first may have freed it */
     g_autofree char *path = replica_path(b, batch->dir, task->topic->name, task->partition);
 
-    if (item->action == CLEAR_UP) {
-        if (task->err)
-            b->env->error(b->env->ctx, -task->err, path, "is an incomplete replica directory and could not be removed");
-        return;
-    }
     if (task->err)
-        b->env->error(b->env->ctx, -task->err, path,
-                "belongs to another topic of the same name, and could not be renamed with the suffix -stray");
-    else
-        b->env->error(b->env->ctx, 0, path, "belongs to another topic of the same name; %s",
-                repair_warning(REPAIR_DIRECTORY));
-    if (!batch->failed)
-        replica_remove(b, item->replica);
+        b->env->error(b->env->ctx, -task->err, path, "is an incomplete replica directory and could not be removed");
 }
 
 void loading_start(struct broker *b, struct request_work *w)
@@ -98,14 +86,8 @@ void loading_start(struct broker *b, struct request_work *w)
             continue;
         if (!topic_ids_differ(id_in_tree(b, ids, r->topic->name), r->topic->id))
             continue;
-        if (keeps_earlier_directories(b)) {
-            g_autofree char *path = replica_path(b, r->dir, r->topic->name, r->partition);
-            b->env->error(
-                    b->env->ctx, 0, path, "belongs to another topic of the same name; left in place and not used");
-            continue;
-        }
-        request_work_add(w, 0, r, SET_ASIDE);
-        request_work_task(w, DISK_STRAY, r->dir, w->items->len - 1);
+        g_autofree char *path = replica_path(b, r->dir, r->topic->name, r->partition);
+        b->env->error(b->env->ctx, 0, path, "belongs to another topic of the same name; left in place and not used");
     }
     for (guint i = 0; i < b->leftovers->len; i++) {
         const struct leftover *l = &g_array_index(b->leftovers, struct leftover, i);
@@ -170,7 +152,7 @@ void broker_log_removed(struct broker *b, int dir, const char *topic, int32_t pa
     struct replica *r = replica_manager_find(&b->rm, topic, partition);
     r->removed = true;
     bool is_leftover = !r->assigned || read_topic_czxid(b, topic) != r->topic_czxid;
-    if (is_leftover) { /* Removing it is the repair that .state/check recommends. */
+    if (is_leftover) {
         b->env->event(b->env->ctx, "broker %d log %s-%d removed by another program", b->id, topic, partition);
         return;
     }

@@ -1,5 +1,6 @@
 /* What a broker reads in the tree. */
 #include "controller/broker/broker_core.h"
+#include "controller/kafka/lookup.h"
 #include "controller/kafka/znodes.h"
 
 static int64_t read_czxid(const struct broker *b, const char *parent, const char *name)
@@ -48,4 +49,15 @@ int32_t read_controller_epoch(const struct broker *b)
         epoch = 0;
     bytes_unref(data);
     return epoch;
+}
+
+bool read_is_assigned(const struct broker *b, const char *topic, int32_t partition, int32_t broker)
+{
+    g_autofree char *path = g_strconcat("/brokers/topics/", topic, NULL);
+    g_autoptr(Bytes) data = NULL;
+    g_autoptr(TopicAssignment) a = NULL;
+    b->env->get(b->env->ctx, path, &data, NULL);
+    const struct partition_assignment *p =
+            topic_assignment_decode(data, &a, NULL) ? topic_assignment_find(a, partition) : NULL;
+    return p && broker_ids_contain(p->replicas, broker);
 }

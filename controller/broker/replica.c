@@ -28,11 +28,6 @@ void replica_remove(struct broker *b, struct replica *r)
     topic_ref_unref(topic);
 }
 
-bool keeps_earlier_directories(const struct broker *b)
-{
-    return b->env->norepair || full_logs_adopt(b->env->full_logs);
-}
-
 char *replica_path(const struct broker *b, int dir, const char *topic, int32_t partition)
 {
     return g_strdup_printf("%s/%s-%d", b->dirs[dir], topic, partition);

@@ -30,15 +30,16 @@ static enum kafka_error refusal_of(const struct broker *b, const struct pending_
     return s->leader_epoch < r->leader_epoch ? KERR_FENCED_LEADER_EPOCH : KERR_NONE;
 }
 
-/* The task has the id of the topic that is to go, so that the disk does not delete the directory of another one.
- * Kafka, and so -o norepair, deletes the directory of this name whatever its id. */
+/* Kafka deletes the directory of this name whatever its id. With -o adopt, the task has the id of the topic that is to
+ * go, so that the disk spares the directory of another one. */
 static void add_task(const struct broker *b, struct request_work *w, int dir, guint item,
         const struct stop_replica_state *s, bool future)
 {
     struct log_task *t = request_work_task(w, DISK_DELETE, dir, item);
 
     t->future = future;
-    if (!b->env->norepair && *s->topic->id && strcmp(t->topic->id, s->topic->id) != 0) {
+    t->is_loaded = !future && g_array_index(w->items, struct work_item, item).replica->present;
+    if (full_logs_adopt(b->env->full_logs) && *s->topic->id && strcmp(t->topic->id, s->topic->id) != 0) {
         topic_ref_unref(t->topic);
         t->topic = topic_ref_ref(s->topic);
     }

@@ -1,6 +1,5 @@
 /* UpdateMetadata: ReplicaManager.maybeUpdateMetadataCache, and what followers and leaders learn from it. */
 #include "controller/broker/broker_core.h"
-#include "controller/kafka/repairs.h"
 #include <string.h>
 
 /* The partition has moved to other brokers, and the StopReplica that should have said so was lost with its
@@ -16,15 +15,11 @@ static void look_at_moved(struct broker *b, const struct partition_state *s)
     bool may_be_edited =
             s->leader != LEADER_DURING_DELETE &&
             (s->leader_epoch == r->leader_epoch || s->leader == b->id || broker_ids_contain(s->isr, b->id));
-    if (may_be_edited && b->env->norepair)
+    if (may_be_edited)
         return;
     r->assigned = false;
     if (r->role != REPLICA_LEADER && r->role != REPLICA_FOLLOWER)
         return;
-    if (s->leader == b->id) {
-        g_autofree char *path = g_strconcat("/brokers/topics/", r->topic->name, NULL);
-        b->env->error(b->env->ctx, 0, path, "broker %d %s", b->id, repair_warning(REPAIR_ROLE));
-    }
     b->env->event(b->env->ctx, "broker %d is no replica of %s-%d any more", b->id, r->topic->name, r->partition);
     replica_change_role(b, r, REPLICA_NONE);
 }
@@ -35,7 +30,12 @@ static void look_at_followed(struct broker *b, const struct partition_state *s)
 {
     struct replica *r = replica_manager_find(&b->rm, s->topic->name, s->partition);
 
-    if (!r || !r->out_of_sync || s->leader_epoch != r->leader_epoch)
+    if (!r || r->role != REPLICA_FOLLOWER || s->leader_epoch != r->leader_epoch)
+        return;
+    /* An edit by hand has taken it out of the ISR. In Kafka it fetches all the time, and so comes back. */
+    if (s->partition_epoch > r->partition_epoch && !broker_ids_contain(s->isr, b->id) && !isr_is_kept(b, r))
+        fetch_set_out_of_sync(b, r, true);
+    if (!r->out_of_sync)
         return;
     if (broker_ids_contain(s->isr, b->id))
         fetch_set_out_of_sync(b, r, false);
@@ -77,8 +77,7 @@ void update_metadata_apply(struct broker *b, struct request_work *w)
         const struct partition_state *s = g_ptr_array_index(request->partition_states, i);
         forget_early_fetches(b, s);
         look_at_moved(b, s);
-        if (b->n_out_of_sync > 0)
-            look_at_followed(b, s);
+        look_at_followed(b, s);
     }
     isr_brokers_changed(b, w->gen);
 }

@@ -2,8 +2,10 @@
 #include "controller/check/node.h"
 
 #include <string.h>
+#include "controller/check/survey.h"
 #include "controller/check/topic.h"
 #include "controller/kafka/lookup.h"
+#include "fs/base/text.h"
 #include "fs/tree/path.h"
 
 /* ---- /admin/reassign_partitions (ReassignPartitionsZNode) ---- */
@@ -127,8 +129,6 @@ static bool request_moves_to_gone(struct look *l)
 
 #define IGNORED "Kafka's controller cannot parse it, and ignores it and later plans"
 #define NOTE_ENTRIES "# save the entries that have replicas, so that you can submit them again: cat {file}\n"
-/* Outside a raw mount, rm needs a response from the controller, which fails on such a plan and stops watching. */
-#define THEN_ELECT "# if later plans do not start, fix all other errors and then: rm -f controller\n"
 
 static const struct rule reassignment[] = {
         {"reassign-null", CHECK_ERROR, COST_CONTROLLER, request_ends_controllers,
@@ -143,12 +143,16 @@ static const struct rule reassignment[] = {
                           "# echo \"$plan\" > {node}\n"}},
         {"reassign-unreadable", CHECK_NOTE, COST_CONTROLLER, is_no_plan,
                 "the reassignment plan is not a JSON object with a list of partitions; " IGNORED,
-                .cures = {"{rm} {node}\n"}},
+                .cures = {"{rm} {node}\n" THEN_ELECT}},
         {"reassign-to-nobody", CHECK_ERROR, COST_CONTROLLER, request_moves_to_nobody,
                 "the plan assigns no replicas to partition {partition} of topic {topic}; if a controller starts this "
                 "move, then " ELECTION_LOOP,
                 .cures = {"{certain}{rm} {node}\n",
                         NOTE_ENTRIES "# then cancel all moves of this plan: {rm} {node}\n"}},
+        {"reassign-ignored", CHECK_ERROR, COST_CONTROLLER, plan_is_ignored,
+                "the move of partition {partition} of topic {topic} {why}; the plan stays until the next controller "
+                "election, and Kafka starts no other",
+                .cures = {THEN_ELECT}},
         {"reassign-to-dead", CHECK_KRAFT, COST_NO_START, request_moves_to_gone,
                 "the plan moves partition {partition} of topic {topic} to broker {broker}, which is not registered; "
                 "the move cannot finish, and a migration waits for that broker",
@@ -223,6 +227,27 @@ static bool next_names_are_taken(struct look *l)
     return false;
 }
 
+/* Without -o raw, a hosted cluster gives the next notification a higher number than the counter would. */
+static bool next_numbers_are_ignored(struct look *l)
+{
+    const struct changes *changes = l->thing;
+    const struct survey *survey = l->check->survey;
+    g_autoptr(GArray) live = ids_sorted_keys(l->check->live);
+    bool is_ignored = !survey->is_hosted && next_names_are_taken(l);
+    for (guint i = 0; i < live->len; i++) {
+        int32_t id = g_array_index(live, int32_t, i);
+        const struct surveyed_broker *b = survey_broker(survey, id);
+        if (survey->is_hosted && b && b->last_notification >= changes->next)
+            is_ignored = fact(l, "change", PREFIX "%010" G_GINT64_FORMAT, b->last_notification);
+        else if (survey->is_hosted || !is_ignored)
+            continue;
+        add_step(l, STEP_RESTART, id, "");
+    }
+    if (is_ignored)
+        add_step(l, STEP_WRITE, -1, "rm -f config/changes/" PREFIX "*");
+    return is_ignored;
+}
+
 static bool some_name_is_no_number(struct look *l)
 {
     const struct changes *changes = l->thing;
@@ -234,6 +259,11 @@ static bool some_name_is_no_number(struct look *l)
 }
 
 static const struct rule notifications[] = {
+        {"config-changes-copied", CHECK_ERROR, COST_HEADLESS, next_numbers_are_ignored,
+                "notification {change} is ahead of ZooKeeper's sequence numbers; brokers ignore config changes until "
+                "they restart, and a migration hangs",
+                .cures = {"# remove the notifications, and restart the brokers. A starting broker reads all configs\n"
+                          "rm -f config/changes/config_change_*\n" SEE_STEPS}},
         {"config-changes-copied", CHECK_KRAFT, COST_HEADLESS, next_names_are_taken,
                 "notification {change} exists, but ZooKeeper has yet to assign its sequence number; the config change "
                 "that gets this number fails, and a migration hangs",

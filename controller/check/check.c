@@ -16,6 +16,8 @@ static void free_finding(gpointer item)
     g_free(f->words);
     g_free(f->cure);
     g_free(f->absent_brokers);
+    g_free(f->directory);
+    g_free(f->key);
     g_free(f);
 }
 
@@ -159,7 +161,7 @@ static void append_unread_brokers(const struct check *c, GString *out)
     guint settings = c->settings ? c->settings->len : 0;
     bool has_local = g_hash_table_size(c->local) > 0;
     if (c->survey->is_hosted && c->survey->has_asked) {
-        g_string_append(out, "settings of the brokers and ids in their log dirs (kafkafs --check), ");
+        g_string_append(out, "settings of the brokers (kafkafs --check), ");
         return;
     }
     if (settings > 0 && settings < g_hash_table_size(c->live))
@@ -211,7 +213,7 @@ static char *say_what_is_not_shown(const struct check *c, const struct check_sou
     append_each(out, "", source->unread, "");
     append_missing_log_dirs(c->settings, out);
     append_unread_brokers(c, out);
-    append_each(out, "leftovers in log dir ", c->unmatched_log_dirs, " (it lacks this cluster's id)");
+    append_each(out, "leftovers in log dir ", c->unmatched_log_dirs, " (it lacks the id of this cluster and broker)");
     append_each(out, "", c->survey->unseen, "");
     append_unproven(c, out);
     append_unread_caches(c, out);
@@ -232,34 +234,76 @@ static char *say_what_is_not_shown(const struct check *c, const struct check_sou
     return g_string_free(out, FALSE);
 }
 
+static void check_init(struct check *c, const struct check_source *source, const struct survey *survey)
+{
+    *c = (struct check){.tree = source->tree,
+            .incomplete = source->incomplete,
+            .dialect = dialect_of(source->tree),
+            .at_start = source->at_start,
+            .settings = source->brokers,
+            .survey = survey,
+            .suspects = source->suspects,
+            .unproven = g_hash_table_new(g_str_hash, g_str_equal),
+            .local = g_hash_table_new(NULL, NULL),
+            .unmatched_log_dirs = g_ptr_array_new(),
+            .findings = g_ptr_array_new_with_free_func(free_finding),
+            .steps = steps_new(),
+            .removed = text_set_new(),
+            .offline = text_set_new(),
+            .live = g_hash_table_new_full(NULL, NULL, NULL, free_registration),
+            .hosts = g_hash_table_new(NULL, NULL),
+            .features = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
+            .unreadable = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
+            .cached = read_cached(survey)};
+    c->deleted = read_deleted(c);
+    c->has_run = has_run(c);
+    c->incomplete |= check_is_unreadable(c, "/brokers/topics");
+    c->reassigning = check_is_unreadable(c, "/admin/reassign_partitions"); /* then throttles may be in use */
+    g_autoptr(Bytes) id = NULL;
+    if (check_get(c, "/cluster/id", &id, NULL))
+        cluster_id_decode(id, &c->cluster_id, NULL);
+}
+
+static void check_clear(struct check *c)
+{
+    GHashTable *tables[] = {c->unproven, c->local, c->removed, c->offline, c->live, c->hosts, c->features,
+            c->unreadable, c->cached, c->deleted};
+    for (size_t i = 0; i < G_N_ELEMENTS(tables); i++)
+        g_hash_table_unref(tables[i]);
+    g_ptr_array_unref(c->unmatched_log_dirs);
+    g_ptr_array_unref(c->findings);
+    g_array_unref(c->steps);
+    g_free(c->cluster_id);
+    g_free(c->first_above);
+}
+
+/* A remount and the removal of /controller are elections, so no other cure may advise one before a rescue. */
+static void finish_cures(const struct check *c)
+{
+    for (guint i = 0; (c->rescues || c->survey->is_hosted) && i < c->findings->len; i++) {
+        struct finding *f = c->findings->pdata[i];
+        GString *cure = g_string_new(f->cure);
+        if (c->survey->is_hosted)
+            g_string_replace(cure, NEEDS_RAW, "", 0);
+        bool elects = g_str_equal(f->path, "/controller") || (c->survey->is_hosted && strstr(cure->str, "-o raw"));
+        if (c->rescues && elects)
+            g_string_assign(cure, SEE_STEPS "# then check again\n");
+        g_free(f->cure);
+        f->cure = g_string_free(cure, FALSE);
+    }
+}
+
 struct check_report *check_run(const struct check_source *source)
 {
-    struct check c = {.tree = source->tree, .incomplete = source->incomplete, .settings = source->brokers};
     g_autoptr(Survey) no_survey = survey_new();
-    g_autoptr(GHashTable) local = g_hash_table_new(NULL, NULL);
-    g_autoptr(GPtrArray) unmatched_log_dirs = g_ptr_array_new();
-    g_autoptr(GHashTable) unproven = g_hash_table_new(g_str_hash, g_str_equal);
-    c.unproven = unproven;
-    c.survey = source->survey ? source->survey : no_survey;
-    c.local = local;
-    c.unmatched_log_dirs = unmatched_log_dirs;
-    c.findings = g_ptr_array_new_with_free_func(free_finding);
-    c.live = g_hash_table_new_full(NULL, NULL, NULL, free_registration);
-    c.hosts = g_hash_table_new(NULL, NULL);
-    c.features = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    c.dialect = dialect_of(c.tree);
-    c.at_start = source->at_start;
-    c.unreadable = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    c.deleted = read_deleted(&c);
-    c.cached = read_cached(c.survey);
-    c.has_run = has_run(&c);
-    c.incomplete |= check_is_unreadable(&c, "/brokers/topics");
-    c.reassigning = check_is_unreadable(&c, "/admin/reassign_partitions"); /* then throttles may be in use */
+    struct check c;
+    check_init(&c, source, source->survey ? source->survey : no_survey);
     if (dialect_has_znodes(&c.dialect))
         read_epoch(&c);
 
     check_brokers(&c);
     check_topics(&c);
+    check_leftovers(&c);
     if (c.dialect.kraft)
         check_fenced_brokers(&c);
     if (dialect_has_znodes(&c.dialect))
@@ -267,29 +311,50 @@ struct check_report *check_run(const struct check_source *source)
     check_cluster(&c);
     check_requests(&c);
     check_markers(&c);
+    check_held_names(&c);
     check_configs(&c);
     check_quotas(&c);
     check_access(&c);
-    check_leftovers(&c);
+    check_unclean_elections(&c);
+    finish_cures(&c);
 
     struct check_report *r = g_new0(struct check_report, 1);
-    r->findings = c.findings;
+    r->findings = g_ptr_array_ref(c.findings);
+    r->keys = text_set_new();
+    for (guint i = 0; i < c.findings->len; i++)
+        g_hash_table_add(r->keys, g_strdup(((struct finding *)c.findings->pdata[i])->key));
+    r->steps = g_array_ref(c.steps);
+    r->sequence = steps_sequence(c.steps, c.survey);
+    r->rescues = c.rescues;
+    r->is_adopted = c.survey->is_hosted && c.survey->is_of_copy;
     r->unassigned = c.unassigned;
     r->role_findings = c.role_findings;
-    r->unproven = text_sorted_keys(unproven);
+    r->unproven = text_sorted_keys(c.unproven);
     r->incomplete = source->incomplete || (source->unread && source->unread->len > 0);
     r->looked_at = say_what_was_looked_at(&c);
     r->not_checked = say_what_is_not_shown(&c, source);
     g_ptr_array_sort(r->findings, compare_findings);
     g_hash_table_foreach(c.unreadable, count_unreadable, &r->unreadable);
-    g_hash_table_unref(c.unreadable);
-    g_hash_table_unref(c.live);
-    g_hash_table_unref(c.hosts);
-    g_hash_table_unref(c.features);
-    g_hash_table_unref(c.deleted);
-    g_hash_table_unref(c.cached);
-    g_free(c.first_above);
+    check_clear(&c);
     return r;
+}
+
+char *check_why_no_start(struct mirror *tree, const struct dialect *dialect)
+{
+    g_autoptr(Survey) no_survey = survey_new();
+    struct check c;
+    char *why = NULL;
+    check_init(&c, &(struct check_source){.tree = tree, .at_start = *dialect}, no_survey);
+    check_configs(&c);
+    check_quotas(&c);
+    for (guint i = 0; !why && i < c.findings->len; i++) {
+        const struct finding *f = c.findings->pdata[i];
+        const char *end = g_strrstr(f->words, "; " BROKERS_FAIL);
+        if (end)
+            why = g_strdup_printf("%s: %.*s", f->path, (int)(end - f->words), f->words);
+    }
+    check_clear(&c);
+    return why;
 }
 
 void check_report_free(struct check_report *r)
@@ -297,6 +362,9 @@ void check_report_free(struct check_report *r)
     if (!r)
         return;
     g_ptr_array_unref(r->findings);
+    g_hash_table_unref(r->keys);
+    g_array_unref(r->steps);
+    g_ptr_array_unref(r->sequence);
     g_ptr_array_unref(r->unproven);
     g_free(r->looked_at);
     g_free(r->not_checked);

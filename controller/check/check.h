@@ -27,6 +27,9 @@ struct finding {
     char *words;          /* printable, one line */
     char *cure;           /* lines that end with a newline; "" */
     char *absent_brokers; /* their ids with commas, if the finding goes when they return; otherwise NULL */
+    char *directory;      /* the replica's directory that it is about, or NULL */
+    char *key;            /* stays the same until its znode changes; NULL if it was found elsewhere */
+    bool has_steps;       /* it has added to the report's sequence */
 };
 
 /* What a tree does not show of a broker. */
@@ -36,12 +39,13 @@ struct check_broker {
 };
 struct check_log_dir {
     char *path;
-    char *fault;           /* why it cannot be read; NULL */
-    bool missing;          /* there is no such directory */
-    char *cluster_id;      /* of meta.properties; NULL: none */
-    char *broker_id;       /* of meta.properties; NULL: none */
-    GHashTable *topic_ids; /* topic -> the id in partition.metadata; both char* */
-    GArray *logs;          /* struct check_log; may be NULL */
+    char *fault;              /* why it cannot be read; NULL */
+    bool missing;             /* there is no such directory */
+    char *cluster_id;         /* of meta.properties; NULL: none */
+    char *broker_id;          /* of meta.properties; NULL: none */
+    GHashTable *topic_ids;    /* topic -> the id in partition.metadata; both char* */
+    GArray *logs;             /* struct check_log; may be NULL */
+    GPtrArray *unknown_names; /* char*: directories that are not named like a replica; may be NULL */
 };
 /* A partition's directory. */
 struct check_log {
@@ -58,10 +62,18 @@ struct check_source {
     const GPtrArray *brokers;    /* struct check_broker; empty: none is known */
     const GPtrArray *unread;     /* char*: broker files and log dirs that could not be read; may be NULL */
     const struct survey *survey; /* survey.h; may be NULL */
+    GHashTable *suspects;        /* NULL, or the `keys` of an earlier report; other findings are then left out */
 };
+
+#define OFFSETS_ARE_GONE "the groups have lost their offsets in a rescued topic: set them before consumers start"
 
 struct check_report {
     GPtrArray *findings;              /* struct finding, the dearest first */
+    GHashTable *keys;                 /* the set of their keys */
+    GArray *steps;                    /* struct step (steps.h) */
+    GPtrArray *sequence;              /* char*: the lines of those steps */
+    bool rescues;                     /* they keep a topic whose deletion has begun */
+    bool is_adopted;                  /* the mount has -o adopt */
     guint accepted;                   /* findings that were taken out */
     guint unmatched, first_unmatched; /* lines that accept nothing, and the number of the first */
     guint unreadable;                 /* nodes that were denied or unreachable, and may hide findings */
@@ -74,6 +86,8 @@ struct check_report {
 };
 
 struct check_report *check_run(const struct check_source *source);
+/* Returns the finding about a stored config or quota that keeps a broker from starting, to be freed, or NULL. */
+char *check_why_no_start(struct mirror *tree, const struct dialect *dialect);
 void check_report_free(struct check_report *r);
 /* Adds one that was found elsewhere; the strings are copied. */
 void check_report_add(struct check_report *r, const char *rule, const char *path, const char *words, const char *cure);

@@ -11,7 +11,10 @@
 
 static bool give_cluster_id(struct look *l)
 {
-    const char *id = log_dirs_cluster_id(l->check);
+    bool is_certain;
+    const char *id = log_dirs_cluster_id(l->check, &is_certain);
+    if (is_certain)
+        certain(l);
     if (id)
         fact(l, "id", "%s", id);
     return true;
@@ -31,16 +34,17 @@ static bool cluster_id_is_null(struct look *l)
 static bool cluster_id_is_other(struct look *l)
 {
     const struct node *n = l->thing;
-    const char *id = log_dirs_cluster_id(l->check), *here = cJSON_GetStringValue(document_get(&n->doc, "id"));
+    bool is_certain;
+    const char *id = log_dirs_cluster_id(l->check, &is_certain),
+               *here = cJSON_GetStringValue(document_get(&n->doc, "id"));
     return id && strcmp(id, here) != 0 && fact(l, "current", "%s", here) && give_cluster_id(l);
 }
 
 #define WRITE_ID(id)                                                                                                   \
     "# in a mount with -o raw:\nmkdir -p cluster\nprintf '{\"version\":\"1\",\"id\":\"%s\"}' " id " > {file}\n"
 #define WRITE_CLUSTER_ID                                                                                               \
-    .cures = {WRITE_ID("{id}"),                                                                                        \
-            "# find the cluster ID in any log dir: grep cluster.id LOG_DIR/meta.properties\nID=\n" WRITE_ID(           \
-                    "${ID:?}")}
+    .cures = {"{certain}" WRITE_ID("{id}"), "# the log dirs of all brokers must agree on the ID: grep cluster.id "     \
+                                            "LOG_DIR/meta.properties\nID=\n" WRITE_ID("${ID:?}")}
 
 static const struct rule cluster_id[] = {
         {"cluster-id-missing", CHECK_ERROR, COST_BROKERS, cluster_id_is_missing,
@@ -50,7 +54,10 @@ static const struct rule cluster_id[] = {
         {"cluster-id-null", CHECK_ERROR, COST_BROKERS, cluster_id_is_null,
                 "the node contains no cluster id; " BROKERS_FAIL, WRITE_CLUSTER_ID},
         {"cluster-id-other", CHECK_ERROR, COST_BROKERS, cluster_id_is_other,
-                "cluster id {current} differs from the id in the log dirs, {id}; " BROKERS_FAIL, WRITE_CLUSTER_ID,
+                "cluster id {current} differs from the id in the log dirs, {id}; " BROKERS_FAIL,
+                .cures = {"{certain}" WRITE_ID("{id}"),
+                        "# these log dirs may belong to another cluster, so change nothing yet\n"
+                        "# check again with -b for every broker\n"},
                 .kraft = {CHECK_ERROR,
                         "cluster id {current} differs from the id in the log dirs, {id}; they belong to another "
                         "cluster",
@@ -133,7 +140,7 @@ static bool feature_is_unsupported(struct look *l)
 #define WRITE_FEATURE                                                                                                  \
     .cures = {"echo {new} > {file}\n", "# unless a later Kafka release needs these features, remove the node. The "    \
                                        "next controller recreates it:\n"                                               \
-                                       "# {rm} {node}\n# fix all other errors, then: rm -f controller\n"}
+                                       "# {rm} {node}\n# then check again\n"}
 
 static const struct rule feature[] = {
         {"feature-missing", CHECK_ERROR, COST_CONTROLLER, feature_is_missing,

@@ -19,7 +19,14 @@ static bool topic_exists(const struct check *c, const char *name)
 static bool topic_is_gone(struct look *l)
 {
     const struct entity *e = l->thing;
-    return !l->check->incomplete && e->config && e->config->child && !topic_exists(l->check, e->name);
+    if (l->check->incomplete || !e->config || !e->config->child || topic_exists(l->check, e->name))
+        return false;
+    if (g_hash_table_contains(l->check->removed, e->name)) { /* Otherwise it may be meant for a new topic. */
+        fact(l, "config", "config/topics/%s", e->name);
+        add_step(l, STEP_COPY, -1, "{config}");
+        add_step(l, STEP_WRITE, -1, "rm -f {config}");
+    }
+    return true;
 }
 
 static const struct rule topics[] = {

@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 #include <string.h>
+#include "controller/check/survey.h"
 #include "controller/check/topic.h"
 
 /* ---- /controller ---- */
@@ -151,9 +152,10 @@ static const struct rule states[] = {
         {"state-controller-epoch-high", CHECK_ERROR, COST_CONTROLLER, is_alone_above_epoch,
                 "controller_epoch {highest} in the partition state is higher than the controller's epoch, {epoch}; the "
                 "controller does not update this state, so the partition gets no new leader when its leader fails",
-                .cures = {"# raise the controller epoch and elect a new controller, in a mount with -o raw:\n"
-                          "printf {next} > controller_epoch\nrm -f controller\n",
-                        "# write a controller_epoch of at most {epoch} into this state, then: rm controller\n"}},
+                .cures = {"{hosted}" SEE_STEPS,
+                        "# raise the controller epoch, in a mount with -o raw:\nprintf {next} > "
+                        "controller_epoch\n" THEN_ELECT,
+                        "# write a controller_epoch of at most {epoch} into this state\n" THEN_ELECT}},
 };
 
 void check_election(struct check *c)
@@ -162,6 +164,8 @@ void check_election(struct check *c)
     if (c->first_above) {
         struct look l;
         look_init(&l, c, c->first_above, NULL);
+        if (c->survey->set_aside)
+            phrase(&l, "hosted", "");
         LOOK_AT(&l, states);
         look_clear(&l);
     }

@@ -90,13 +90,20 @@ static bool give_source(struct look *l)
     return phrase(l, "newer", is_copy ? ". The topic may be newer than this copy of the metadata" : "");
 }
 
+/* The controller remembers the partitions of a topic that was removed by hand, and would not create them again. */
+static void note_removed(struct look *l, const char *topic)
+{
+    if (!l->check->survey->set_aside)
+        return;
+    g_hash_table_add(l->check->removed, g_strdup(topic));
+    add_step(l, STEP_ELECT, -1, "");
+}
+
 static void begin_look(struct look *l, struct check *c, const char *path, const void *thing)
 {
     look_init(l, c, path, thing);
-    if (c->survey->is_hosted)
+    if (c->survey->set_aside && !c->survey->is_of_copy)
         phrase(l, "hosted", "");
-    if (c->survey->is_hosted && !c->survey->has_roles) /* Only -o norepair reads them. */
-        phrase(l, "repairing", "");
     if (dialect_keeps_strays(&c->dialect))
         phrase(l, "strays", "");
 }
@@ -111,7 +118,10 @@ struct held_log {
 
 static bool is_stray(struct look *l)
 {
-    return ((const struct held_log *)l->thing)->log->stray;
+    const struct held_log *h = l->thing;
+    if (h->log->stray && l->check->survey->set_aside)
+        add_step(l, STEP_SET_ASIDE, h->broker, "{dir}");
+    return h->log->stray;
 }
 
 /* In ZooKeeper mode the topic's znode may be what is wrong, and other rules then say how to restore it. So a log is no
@@ -127,6 +137,17 @@ static bool state_shows_use(const struct check *c, const struct check_log *log, 
     bool is_used = state.leader == *broker || broker_ids_contain(state.isr, *broker);
     leader_and_isr_clear(&state);
     return is_used;
+}
+
+/* An edit may have taken the leader out of the assignment, which state-ignored reports. */
+static bool leads_latest(const struct check *c, const struct surveyed_replica *r)
+{
+    g_autofree char *path = path_join("/brokers/topics", r->topic);
+    struct zstat topic;
+    for (const struct surveyed_replica *o = survey_replicas(c->survey, r->topic, r->partition); o; o = o->next)
+        if (o->leader_epoch > r->leader_epoch)
+            return false;
+    return check_get(c, path, NULL, &topic) && topic.czxid == r->topic_czxid;
 }
 
 /* Returns what the log is left over from, or NULL if it may be a current replica. Only KRaft's topic ids are trusted:
@@ -147,7 +168,9 @@ static const char *find_origin(const struct check *c, const struct held_log *h, 
         return lists_partitions && !state_shows_use(c, h->log, NULL) ? same_name : NULL;
     if (h->broker < 0 || p->replicas->n == 0 || broker_ids_contain(p->replicas, h->broker))
         return NULL;
-    if (state_shows_use(c, h->log, &h->broker))
+    const struct surveyed_replica *r = survey_find_replica(c->survey, h->broker, h->log->topic, h->log->partition);
+    bool is_own = !topic_ids_differ(h->log->topic_id, t->assignment->topic_id);
+    if (state_shows_use(c, h->log, &h->broker) || (r && r->leads && is_own && leads_latest(c, r)))
         return NULL;
     if (!*h->log->topic_id || !*t->assignment->topic_id)
         return "a replica that was moved away, or from a deleted topic of the same name";
@@ -168,6 +191,10 @@ static bool is_no_replica(struct look *l)
     for (size_t i = 0; i < h->topic->n; i++)
         if (!h->topic->of[i].exists && !confirm_deleted(l->check, h->topic->name, /* may_be_cached= */ false))
             return false;
+    if (l->check->survey->set_aside || (l->check->survey->has_roles && !l->check->survey->is_of_copy))
+        set_aside(l, h->broker);
+    if (!h->topic->of[0].exists)
+        note_removed(l, h->topic->name);
     return phrase(l, "origin", origin) && give_source(l);
 }
 
@@ -183,7 +210,7 @@ static const struct rule logs[] = {
         {"log-dir-stray", CHECK_NOTE, COST_NOTHING, is_stray, STRAY, .cures = {STRAY_CURE}, .admin_api = true,
                 .kraft = {CHECK_NOTE, STRAY, {STRAY_CURE}}},
         {"log-dir-leftover", CHECK_NOTE, COST_NOTHING, is_no_replica, LEFTOVER,
-                .cures = {ONLY_COPY "# {hosted}if they are not needed: rm -r {dir}\n",
+                .cures = {ONLY_COPY "{hosted}" SEE_STEPS,
                         ONLY_COPY "# if they are not needed, stop broker {broker}, which can fail when an open log "
                                   "disappears. Then, on its machine: rm -r {dir}\n"},
                 .admin_api = true,
@@ -215,26 +242,24 @@ static void check_log_dir(struct check *c, int32_t broker, const struct check_lo
     }
 }
 
-/* A properties file may leave the id to be generated, or belong to another broker. */
+/* A properties file may leave the id to be generated. */
 static int32_t owner_of(const struct check_broker *broker, const struct check_log_dir *dir)
 {
     int32_t id;
-    return dir->broker_id && path_number(dir->broker_id, &id) ? id : broker->config->broker_id;
+    return broker->config->broker_id < 0 && dir->broker_id && path_number(dir->broker_id, &id)
+                   ? id
+                   : broker->config->broker_id;
 }
 
 static void check_local_log_dirs(struct check *c, GHashTable *topics)
 {
-    g_autofree char *cluster = NULL;
-    g_autoptr(Bytes) data = NULL;
-    if (check_get(c, "/cluster/id", &data, NULL))
-        cluster_id_decode(data, &cluster, NULL);
     for (guint b = 0; c->settings && b < c->settings->len; b++) {
         const struct check_broker *broker = c->settings->pdata[b];
         for (guint i = 0; i < broker->log_dirs->len; i++) {
             const struct check_log_dir *dir = broker->log_dirs->pdata[i];
             g_hash_table_add(c->local, GINT_TO_POINTER(owner_of(broker, dir)));
-            /* All replicas of another cluster would look like leftovers. */
-            if (!cluster || g_strcmp0(cluster, dir->cluster_id) == 0)
+            /* All replicas of another cluster or broker would look like leftovers. */
+            if (check_log_dir_identity(c, broker->config->broker_id, dir) && (!c->cluster_id || dir->cluster_id))
                 check_log_dir(c, owner_of(broker, dir), dir, topics);
             else if (dir->logs && dir->logs->len > 0)
                 g_ptr_array_add(c->unmatched_log_dirs, dir->path);
@@ -279,22 +304,27 @@ static bool is_only_cached(struct look *l)
     for (size_t i = 0; i < t->n; i++)
         if (t->of[i].exists)
             return false;
-    return is_absence_known(l->check) && confirm_deleted(l->check, t->name, /* may_be_cached= */ true) &&
-           give_source(l);
+    if (!is_absence_known(l->check) || !confirm_deleted(l->check, t->name, /* may_be_cached= */ true))
+        return false;
+    for (guint b = 0; b < l->check->survey->brokers->len; b++) {
+        const struct surveyed_broker *broker = l->check->survey->brokers->pdata[b];
+        if (g_ptr_array_find_with_equal_func(broker->cached_topics, t->name, g_str_equal, NULL))
+            add_step(l, STEP_RESTART, broker->id, "");
+    }
+    note_removed(l, t->name);
+    return give_source(l);
 }
 
 static const struct rule caches[] = {
         {"topic-cache-leftover", CHECK_NOTE, COST_NOTHING, is_only_cached,
                 "the topic does not exist, but the metadata cache of {brokers} still has it; clients are told "
                 "that it exists, and cannot create it{pending}{newer}",
-                .cures = {"# {repairing}a new controller replaces the caches of hosted brokers\nrm controller\n",
+                .cures = {"{hosted}" SEE_STEPS,
                         "# {admin_api}only ZooKeeper shows whether the topic exists. Check zk://, and use the repair "
                         "there\n",
                         "# clients that still use the topic lose it in a restart, so safe_to_stop counts it while it "
                         "has a config\n"
-                        "# if the topic is not needed: rm -f {config}\n"
-                        "# restart {brokers}, one at a time, each when its safe_to_stop in .state/brokers says "
-                        "yes\n"},
+                        "# if the topic is not needed: rm -f {config}\n" SEE_STEPS},
                 .admin_api = true},
 };
 
@@ -342,7 +372,8 @@ void check_leftovers(struct check *c)
     for (guint b = 0; b < c->survey->brokers->len; b++) {
         const struct surveyed_broker *broker = c->survey->brokers->pdata[b];
         for (guint i = 0; i < broker->log_dirs->len; i++)
-            check_log_dir(c, broker->id, broker->log_dirs->pdata[i], topics);
+            if (check_log_dir_identity(c, broker->id, broker->log_dirs->pdata[i]))
+                check_log_dir(c, broker->id, broker->log_dirs->pdata[i], topics);
     }
     check_removals(c);
     check_caches(c, topics);

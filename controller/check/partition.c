@@ -2,6 +2,7 @@
 #include "controller/check/topic.h"
 
 #include <string.h>
+#include "controller/check/survey.h"
 #include "controller/kafka/eligible.h"
 
 struct partition {
@@ -144,7 +145,7 @@ static bool give_state(struct look *l)
 static bool wait_if_absent(struct look *l, const struct broker_ids *replicas)
 {
     for (uint32_t i = 0; i < replicas->n; i++)
-        if (is_live(l->check, replicas->id[i]))
+        if (is_running(l->check, replicas->id[i]))
             return true;
     return phrase(l, "wait",
             "# wait for the brokers of a new partition, or start them: it then gets its state\n"
@@ -154,7 +155,8 @@ static bool wait_if_absent(struct look *l, const struct broker_ids *replicas)
 static bool is_missing(struct look *l)
 {
     const struct partition *p = l->thing;
-    return !p->exists && give_state(l) && wait_if_absent(l, p->assignment->replicas);
+    return !p->exists && give_state(l) && wait_if_absent(l, p->assignment->replicas) &&
+           (!l->check->survey->is_hosted || certain(l));
 }
 
 static bool is_null(struct look *l)
@@ -251,7 +253,6 @@ static bool has_no_leader(struct look *l)
 
 #define NO_CONTROLLER NO_ELECTION ", and " MIGRATION_CRASHES
 #define LAST_EPOCH "# EPOCH must be higher than the last epoch in LOG_DIR/{topic}-{partition}/leader-epoch-checkpoint\n"
-#define THEN_ELECT "# Kafka reads the state at the next election. Fix all other errors, and then: rm -f controller\n"
 #define WRITE_STATE                                                                                                    \
     .cures = {NEEDS_RAW "printf %s {state} > {file}\n" THEN_ELECT,                                                     \
             LAST_EPOCH "EPOCH=\n" NEEDS_RAW PRINT_STATE("{only}") THEN_ELECT, CHOOSE_LEADER THEN_ELECT}
@@ -261,9 +262,8 @@ static const struct rule forms[] = {
         {"state-missing", CHECK_KRAFT, COST_SETTINGS, is_missing,
                 "the partition state is missing; a migration makes the first replica the leader and treats all "
                 "replicas as in sync",
-                .cures = {"# in a mount with -o raw:\nmkdir -p {dir}\nprintf %s {state} > {file}\n" THEN_ELECT,
-                        WHO_LEADS "LEADER= EPOCH=\n# in a mount with -o raw:\nmkdir -p {dir}\n" PRINT_STATE(
-                                "${LEADER:?}") THEN_ELECT}},
+                .cures = {NEEDS_RAW "mkdir -p {dir}\nprintf %s {state} > {file}\n" THEN_ELECT, WHO_LEADS
+                        "LEADER= EPOCH=\n" NEEDS_RAW "mkdir -p {dir}\n" PRINT_STATE("${LEADER:?}") THEN_ELECT}},
         {"state-null", CHECK_ERROR, COST_HEADLESS, is_null, "the partition state has no data; " NO_CONTROLLER,
                 WRITE_STATE},
         {"state-not-json", CHECK_ERROR, COST_CONTROLLER, is_no_json,
@@ -333,7 +333,7 @@ static bool are_all_missing(struct look *l)
                 g_array_index(t->assignment->partitions, struct partition_assignment, i).replicas;
         assigned = ids->n > 0 && wait_if_absent(l, ids);
     }
-    return assigned && !check_is_unreadable(l->check, l->path);
+    return assigned && !check_is_unreadable(l->check, l->path) && certain(l);
 }
 
 static const struct rule topics[] = {
@@ -342,7 +342,7 @@ static const struct rule topics[] = {
                 "treats all replicas as in sync",
                 .cures = {"# a new controller creates the states in the same way, which loses messages if a replica is "
                           "behind\n"
-                          "# start the broker with the longest log first, then: rm controller\n"}},
+                          "# start the broker with the longest log first\n" THEN_ELECT}},
 };
 
 static void check_partition(struct check *c, const char *parent, struct partition *p)

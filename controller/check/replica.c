@@ -2,7 +2,7 @@
 #include "controller/check/topic.h"
 
 #include <string.h>
-#include "controller/kafka/repairs.h"
+#include "controller/check/survey.h"
 #include "fs/tree/path.h"
 
 typedef struct broker_ids BrokerIds;
@@ -271,14 +271,14 @@ static bool lacks_state(struct look *l)
     const struct topic *t = l->thing;
     for (guint i = 0; g_hash_table_size(l->check->live) > 0 && i < t->assignment->partitions->len; i++)
         if (!find_state(t, partition_at(t, i)->partition))
-            return fact(l, "partition", "%d", partition_at(t, i)->partition);
+            return fact(l, "partition", "%d", partition_at(t, i)->partition) && certain(l);
     return false;
 }
 
 /* Kafka cancels no move of a topic that it is deleting, and only a new controller forgets a deletion. */
 #define CANCEL_AND_DELETE                                                                                              \
-    "suspend the deletion, cancel the move, and delete the topic again\n" NEEDS_NOGUARD                                \
-    "# {rm} {node} && rm controller && until [ -e controller ]; do sleep 1; done\n"                                    \
+    "suspend the deletion, cancel the move, and delete the topic again\n" NEEDS_NOGUARD "# {rm} {node}\n"              \
+    "# check again, and follow the steps at the end of that report\n"                                                  \
     "# echo {request} > admin/reassign_partitions\n"                                                                   \
     "# cat .state/settled && mkdir {node}\n"
 
@@ -293,16 +293,14 @@ static const struct rule deletions[] = {
                         "# only if one is permanently lost, start a broker with its id and empty log dirs\n"
                         "# first check .state/partitions/unavailable: an empty broker that leads one of those "
                         "partitions loses its messages\n"
-                        "# to keep the topic, leave these brokers stopped, remove the marker, and let kafkafs --check "
-                        "print the next steps (on a hosted cluster, .state/check with -o norepair)\n"
-                        "# " RESCUE_RISK "\n"}},
+                        "# to keep the topic, leave these brokers stopped, remove the marker, and check again\n"}},
         {"delete-reassigning", CHECK_NOTE, COST_NOTHING, is_being_moved,
                 "the deletion waits until partition {partition} has been moved",
                 .cures = {"# wait, or " CANCEL_AND_DELETE, ""}},
         {"delete-state-missing", CHECK_NOTE, COST_NOTHING, lacks_state,
                 "partition {partition} has no state; if that was removed by hand, the deletion waits for a new "
                 "controller",
-                .cures = {"# if the deletion does not end, fix all errors and then: rm -f controller\n"}},
+                .cures = {THEN_ELECT}},
 };
 
 /* ---- racks ---- */
@@ -340,9 +338,10 @@ void check_replicas(struct check *c, const char *path, const struct topic *t)
     g_autofree char *marker = path_join("/admin/delete_topics", t->name);
     struct look l;
     look_init(&l, c, t->deleted ? marker : path, t);
-    if (t->deleted)
-        LOOK_AT(&l, deletions);
-    else if (!LOOK_AT(&l, gone))
+    guint steps = c->steps->len;
+    if (t->deleted && (!LOOK_AT(&l, deletions) || (c->survey->is_hosted && c->steps->len == steps)))
+        check_held_deletion(&l);
+    else if (!t->deleted && !LOOK_AT(&l, gone))
         LOOK_AT(&l, racks);
     look_clear(&l);
 }

@@ -123,6 +123,32 @@ static char *sum(const struct check_report *r)
     return g_string_free(out, FALSE);
 }
 
+/* The steps also cover accepted findings, because an election acts on those too. */
+static bool shows_steps(const struct check_report *r)
+{
+    bool is_needed = r->accepted == 0;
+    for (guint i = 0; i < r->findings->len; i++)
+        is_needed |= finding_at(r, i)->has_steps;
+    return is_needed && r->sequence->len > 0;
+}
+
+/* Returns the steps as one subshell, which ends at the first step that fails. */
+static GPtrArray *shell_lines(const struct check_report *r)
+{
+    GPtrArray *lines = g_ptr_array_new_with_free_func(g_free);
+    bool has_command = false;
+    for (guint i = 0; shows_steps(r) && i < r->sequence->len; i++) {
+        const char *line = r->sequence->pdata[i];
+        has_command |= *line != '#';
+        g_ptr_array_add(lines, g_strconcat(line, *line == '#' ? "" : " || exit", NULL));
+    }
+    if (has_command) {
+        g_ptr_array_insert(lines, 0, g_strdup("("));
+        g_ptr_array_add(lines, g_strdup(")"));
+    }
+    return lines;
+}
+
 char *report_text(const struct check_report *r, bool colour)
 {
     GString *out = g_string_new(NULL);
@@ -140,6 +166,11 @@ char *report_text(const struct check_report *r, bool colour)
     if (r->not_checked[0])
         g_string_append_printf(out, "not checked: %s\n", r->not_checked);
     g_string_append_printf(out, "%s in %s\n", found, r->looked_at);
+    g_autoptr(GPtrArray) steps = shell_lines(r);
+    if (steps->len > 0)
+        g_string_append(out, "steps for the whole cluster, in this order (on a hosted one: sh .state/repair):\n");
+    for (guint i = 0; i < steps->len; i++)
+        g_string_append_printf(out, "      %s\n", (char *)steps->pdata[i]);
     return g_string_free(out, FALSE);
 }
 
@@ -184,6 +215,9 @@ char *report_json(const struct check_report *r)
         cJSON_AddTrueToObject(rest, "incomplete");
     cJSON_AddStringToObject(rest, "looked_at", r->looked_at);
     cJSON_AddStringToObject(rest, "not_checked", r->not_checked);
+    g_autoptr(GPtrArray) steps = shell_lines(r);
+    if (steps->len > 0)
+        cJSON_AddItemToObject(rest, "steps", cJSON_CreateStringArray((const char **)steps->pdata, (int)steps->len));
     char *text = cJSON_PrintUnformatted(rest);
     g_string_append_printf(out, "\n],%s\n", text + 1);
     cJSON_free(text);

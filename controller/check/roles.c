@@ -11,32 +11,35 @@ struct compared {
     const struct topic *topic;
     const struct partition_assignment *assignment;
     const struct surveyed_replica *replicas; /* a list, in no order */
+    const char *own_id; /* NULL, or the id that hosted brokers have for this znode, although it has another one */
     bool has_state;
     struct leader_and_isr state;
 };
 
 /* ---- what the brokers do ---- */
 
-static int32_t highest_epoch(const struct surveyed_replica *list)
-{
-    int32_t epoch = LEADER_EPOCH_NONE;
-    for (; list; list = list->next)
-        epoch = MAX(epoch, list->leader_epoch);
-    return epoch;
-}
-
 static bool is_of_other_topic(const struct surveyed_replica *r, const struct topic *t)
 {
     return topic_ids_differ(r->topic_id, t->assignment->topic_id);
 }
 
-/* Returns the assigned replica that leads in the latest epoch, and so has all messages. Returns NULL if none does. */
+static int32_t highest_epoch(const struct surveyed_replica *list, const struct topic *t)
+{
+    int32_t epoch = LEADER_EPOCH_NONE;
+    for (; list; list = list->next)
+        if (!is_of_other_topic(list, t))
+            epoch = MAX(epoch, list->leader_epoch);
+    return epoch;
+}
+
+/* Returns the replica that leads in the latest epoch, and so has all messages. Returns NULL if none does. An edit may
+ * have taken it out of the assignment. */
 static const struct surveyed_replica *find_leader(
         const struct surveyed_replica *list, const struct topic *t, const struct partition_assignment *p)
 {
     for (const struct surveyed_replica *r = list; r; r = r->next)
-        if (r->leads && r->leader_epoch == highest_epoch(list) && broker_ids_contain(p->replicas, r->broker) &&
-                !is_of_other_topic(r, t))
+        if (r->leads && r->leader_epoch == highest_epoch(list, t) && !is_of_other_topic(r, t) &&
+                (broker_ids_contain(p->replicas, r->broker) || r->topic_czxid == t->stat.czxid))
             return r;
     return NULL;
 }
@@ -101,20 +104,66 @@ static char *compare_other(const struct check *c, const struct compared *p, cons
 
 /* ---- the rules ---- */
 
+/* Adds the step that gives the topic's znode back what an edit has taken from the brokers: its id, and its leaders. */
+static void restore_assignment(struct look *l, const struct topic *t, const char *own_id)
+{
+    g_autoptr(TopicAssignment) a = topic_assignment_new();
+    g_strlcpy(a->topic_id, own_id ? own_id : t->assignment->topic_id, sizeof a->topic_id);
+    for (guint i = 0; i < t->assignment->partitions->len; i++) {
+        const struct partition_assignment *p =
+                &g_array_index(t->assignment->partitions, struct partition_assignment, i);
+        const struct surveyed_replica *r = find_leader(survey_replicas(l->check->survey, t->name, p->partition), t, p);
+        g_autoptr(GArray) ids =
+                g_array_append_vals(g_array_new(FALSE, FALSE, sizeof(int32_t)), p->replicas->id, p->replicas->n);
+        if (r && !broker_ids_contain(p->replicas, r->broker))
+            g_array_append_val(ids, r->broker);
+        topic_assignment_add(a, p->partition, broker_ids_new((const int32_t *)(void *)ids->data, ids->len),
+                broker_ids_ref(p->adding), broker_ids_ref(p->removing));
+    }
+    g_autoptr(Bytes) text = topic_assignment_encode(a);
+    fact(l, "assignment", "%s", text->data);
+    add_step(l, STEP_WRITE, -1, "printf %s {assignment} > brokers/topics/{topic}/.data");
+}
+
 /* A real broker does not tell the id in a directory. But if it has accepted no state although the controller has
  * told it of a running leader, the id is the only possible reason. */
 static bool has_directory_of_other_topic(struct look *l)
 {
     const struct compared *p = l->thing;
     const struct survey *s = l->check->survey;
+    bool found = false;
     for (const struct surveyed_replica *r = p->replicas; r; r = r->next) {
         bool has_refused = !s->is_hosted && !r->is_unknown && r->leader_epoch == LEADER_EPOCH_NONE &&
                            r->cached_leader == p->state.leader && survey_has_roles_of(s, p->state.leader);
-        if (broker_ids_contain(p->assignment->replicas, r->broker) && (has_refused || is_of_other_topic(r, p->topic)))
-            return fact(l, "broker", "%d", r->broker) &&
-                   fact(l, "log", "%s/%s-%d", r->log_dir ? r->log_dir : "LOG_DIR", r->topic, r->partition);
+        bool is_own = g_strcmp0(r->topic_id, p->own_id) == 0;
+        if (!broker_ids_contain(p->assignment->replicas, r->broker) ||
+                !(has_refused || is_own || is_of_other_topic(r, p->topic)))
+            continue;
+        g_autofree char *dir = g_strdup_printf("%s/%s-%d", r->log_dir ? r->log_dir : "LOG_DIR", r->topic, r->partition);
+        found = found || (fact(l, "broker", "%d", r->broker) && fact(l, "log", "%s", dir));
+        fact(l, "dir", "%s", dir);
+        if (is_own) {
+            phrase(l, "renamed", "");
+            restore_assignment(l, p->topic, p->own_id);
+            add_step(l, STEP_ELECT, -1, "");
+            continue;
+        }
+        if (p->topic->deleted) /* An election lets the deletion go on, and that takes any directory of this name. */
+            add_step(l, STEP_COPY, r->broker, "{dir}");
+        set_aside(l, r->broker);
     }
-    return false;
+    return found;
+}
+
+/* A broker skips a state whose version is lower than the one that it remembers, until it restarts. */
+static void restart_where_needed(struct look *l, bool has_leader)
+{
+    const struct compared *p = l->thing;
+    for (const struct surveyed_replica *r = p->replicas; r; r = r->next) {
+        bool skips = r->partition_epoch > p->state.partition_epoch + 1 || (!p->has_state && r->partition_epoch < 0);
+        if (!r->is_unknown && (skips || (!has_leader && l->check->survey->is_hosted)))
+            add_step(l, STEP_RESTART, r->broker, "");
+    }
 }
 
 static bool is_ignored(struct look *l)
@@ -125,47 +174,56 @@ static bool is_ignored(struct look *l)
         difference = compare_other(l->check, p, r);
     if (!difference)
         return false;
-    int32_t held = highest_epoch(p->replicas);
+    int32_t held = highest_epoch(p->replicas, p->topic);
     if (broker_ids_contain(p->assignment->replicas, p->state.leader) && p->state.leader_epoch > held)
         fact(l, "written", "%d", p->state.leader);
-    for (const struct surveyed_replica *r = p->replicas; r; r = r->next)
-        if (r->leads && !broker_ids_contain(p->assignment->replicas, r->broker))
-            fact(l, "stranger", "%d", r->broker);
-    give_state_of_leader(l, p->topic, p->assignment, p->state.leader_epoch);
+    const struct surveyed_replica *leader = find_leader(p->replicas, p->topic, p->assignment);
+    if (leader && !broker_ids_contain(p->assignment->replicas, leader->broker))
+        restore_assignment(l, p->topic, p->own_id);
+    if (!give_state_of_leader(l, p->topic, p->assignment, p->state.leader_epoch) && l->check->survey->is_hosted)
+        certain(l);
+    restart_where_needed(l, leader);
     return phrase(l, "difference", difference);
+}
+
+/* A default mount cannot write /controller_epoch, so a hosted cluster gets the state back below that epoch. */
+static void lower_controller_epoch(struct look *l, struct compared *p)
+{
+    p->state.controller_epoch = l->check->epoch;
+    g_autoptr(Bytes) text = leader_and_isr_encode(&p->state);
+    fact(l, "state", "%s", text->data);
+    add_step(l, STEP_WRITE, -1, "printf %s {state} > {dir}/state");
+    add_step(l, STEP_ELECT, -1, "");
 }
 
 #define OTHER_TOPIC                                                                                                    \
     "broker {broker} refuses partition {partition}, because {log} has another topic id; that replica stays out of "    \
     "sync"
-#define ELECT "rm -f controller\n"
 #define RESTART                                                                                                        \
     "# if this finding stays, the state has a lower version than the brokers remember. Then restart the brokers of "   \
     "the partition, one at a time\n"
 #define KEEP_LEADER(prepare)                                                                                           \
     "# this keeps broker {kept} as the leader, so no message is lost; its followers then rejoin the "                  \
-    "ISR\n" NEEDS_RAW prepare "printf %s {state} > {file}\n" ELECT RESTART
+    "ISR\n" NEEDS_RAW prepare "printf %s {state} > {file}\n" THEN_ELECT RESTART
 
 static const struct rule directories[] = {
         {"log-dir-other-topic", CHECK_ERROR, COST_CONTROLLER, has_directory_of_other_topic, OTHER_TOPIC,
-                .cures = {"# the directory may hold the only copy of an earlier topic's messages\n"
-                          "# if the topic was created again, stop broker {broker}, move the directory out of its log "
-                          "dir, and start the broker: mv {log} BACKUP\n"
-                          "# if only topic_id was changed, restore the one in {log}/partition.metadata with -o raw, "
-                          "and then: " ELECT}},
+                .cures = {"{renamed}# the topic's id was changed\n" SEE_STEPS,
+                        "# the directory may hold the only copy of an earlier topic's messages\n"
+                        "# if only topic_id was changed, restore the one in {log}/partition.metadata, and check again\n"
+                        "# if the topic was created again:\n" SEE_STEPS}},
 };
 
 static const struct rule states[] = {
         {"state-ignored", CHECK_ERROR, COST_CONTROLLER, is_ignored,
                 "the brokers do not use this state or assignment: {difference}; the partition's ISR cannot recover",
-                .cures = {"{missing}" KEEP_LEADER("mkdir -p {dir}\n"), KEEP_LEADER(""),
-                        "# broker {stranger} has all messages, so add it to the partition's replicas in "
-                        "brokers/topics/{topic}/.data with -o raw, and check again\n",
-                        "# only if broker {written} may lead, although the messages that it lacks are lost: " ELECT,
-                        CHOOSE_LEADER ELECT RESTART}},
+                .cures = {"{missing}" KEEP_LEADER("mkdir -p {dir}\n"), KEEP_LEADER(""), "{certain}" THEN_ELECT,
+                        "# a new controller lets broker {written} lead, and the messages that it lacks are "
+                        "lost\n" THEN_ELECT,
+                        CHOOSE_LEADER THEN_ELECT RESTART}},
 };
 
-static void check_partition_roles(struct check *c, const char *topic_path, struct compared *p)
+static void check_partition_roles(struct check *c, const char *topic_path, struct compared *p, bool only_directories)
 {
     int32_t partition = p->assignment->partition;
     g_autofree char *dir = g_strdup_printf("%s/partitions/%d", topic_path, partition);
@@ -181,26 +239,43 @@ static void check_partition_roles(struct check *c, const char *topic_path, struc
         look_init(&l, c, topic_path, p);
         fact(&l, "topic", "%s", p->topic->name);
         fact(&l, "partition", "%d", partition);
-        fact(&l, "dir", "%s", dir + 1);
         fact(&l, "epoch", "%d", MAX(c->epoch, 0));
         if (!p->has_state)
             phrase(&l, "missing", "");
         bool is_found = LOOK_AT(&l, directories);
         l.path = path;
-        c->role_findings += is_found || LOOK_AT(&l, states);
+        fact(&l, "dir", "%s", dir + 1);
+        is_found = is_found || (!only_directories && LOOK_AT(&l, states));
+        if (!is_found && (!only_directories || p->topic->deleted) && c->survey->set_aside && c->epoch > 0 &&
+                p->state.controller_epoch > c->epoch)
+            lower_controller_epoch(&l, p);
+        c->role_findings += is_found;
         look_clear(&l);
     }
     leader_and_isr_clear(&p->state);
 }
 
-void check_roles(struct check *c, const char *path, const struct topic *t)
+static const char *find_own_id(const struct check *c, const struct topic *t)
 {
-    if (!c->survey->has_roles || survey_saw_change(c->survey, c->tree, path))
+    for (guint i = 0; c->survey->is_hosted && i < t->assignment->partitions->len; i++) {
+        int32_t partition = g_array_index(t->assignment->partitions, struct partition_assignment, i).partition;
+        for (const struct surveyed_replica *r = survey_replicas(c->survey, t->name, partition); r; r = r->next)
+            if (r->topic_czxid == t->stat.czxid && *r->topic_id && !g_str_equal(r->topic_id, t->assignment->topic_id))
+                return r->topic_id;
+    }
+    return NULL;
+}
+
+void check_roles(struct check *c, const char *path, const struct topic *t, bool only_directories)
+{
+    if (!(c->survey->has_roles || c->survey->set_aside) || survey_saw_change(c->survey, c->tree, path))
         return;
+    const char *own_id = find_own_id(c, t);
     for (guint i = 0; i < t->assignment->partitions->len; i++) {
-        struct compared p = {.topic = t, .state = {.leader = LEADER_NONE, .leader_epoch = LEADER_EPOCH_NONE}};
+        struct compared p = {.topic = t, .own_id = own_id};
+        p.state = (struct leader_and_isr){.leader = LEADER_NONE, .leader_epoch = LEADER_EPOCH_NONE};
         p.assignment = &g_array_index(t->assignment->partitions, struct partition_assignment, i);
         p.replicas = survey_replicas(c->survey, t->name, p.assignment->partition);
-        check_partition_roles(c, path, &p);
+        check_partition_roles(c, path, &p, only_directories);
     }
 }

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <stdarg.h>
 #include <string.h>
+#include "controller/check/survey.h"
 #include "fs/base/text.h"
 #include "fs/tree/file_name.h"
 #include "fs/tree/path.h"
@@ -66,7 +67,7 @@ bool wait_for(struct look *l, const char *brokers)
 
 static const struct fact *find_fact(const struct look *l, const char *name, size_t len)
 {
-    for (guint i = l->facts->len; i-- > 0;) {
+    for (guint i = l->facts ? l->facts->len : 0; i-- > 0;) {
         const struct fact *f = &g_array_index(l->facts, struct fact, i);
         if (strlen(f->name) == len && memcmp(f->name, name, len) == 0)
             return f;
@@ -157,12 +158,95 @@ static char *choose_cure(const struct look *l, const char *const *cures)
     return cure;
 }
 
-static void add_finding(struct look *l, const struct rule *rule)
+/* ---- steps ---- */
+
+bool is_running(const struct check *c, int32_t broker)
+{
+    return g_hash_table_contains(c->live, GINT_TO_POINTER(broker)) ||
+           (g_hash_table_size(c->live) == 0 && !c->survey->set_aside);
+}
+
+static void append_step(struct check *c, enum step_kind kind, int32_t broker, char *text)
+{
+    const struct step step = {kind, broker, text};
+    if (dialect_has_znodes(&c->dialect))
+        g_array_append_val(c->steps, step);
+    else
+        g_free(text);
+}
+
+void add_step(struct look *l, enum step_kind kind, int32_t broker, const char *text)
+{
+    append_step(l->check, kind, broker, expand(l, text, append_quoted));
+}
+
+void set_aside(struct look *l, int32_t broker)
+{
+    if (l->check->survey->set_aside) /* The controller may remember the partitions of an earlier topic. */
+        add_step(l, STEP_ELECT, -1, "");
+    add_step(l, STEP_SET_ASIDE, broker, "{dir}");
+    if (is_running(l->check, broker))
+        add_step(l, STEP_RESTART, broker, "");
+}
+
+/* Returns whether the cure has commands, which are then steps. */
+static bool add_writes(struct check *c, const char *cure)
+{
+    g_auto(GStrv) lines = g_strsplit(strstr(cure, ":?}") ? "" : cure, "\n", -1);
+    bool found = false;
+    for (char **line = lines; *line; line++) {
+        if (**line != '#' && **line) {
+            append_step(c, STEP_WRITE, -1, g_strdup(*line));
+            found = true;
+        }
+    }
+    return found;
+}
+
+static void add_steps_of_cure(struct look *l, const struct rule *rule, const struct finding *f)
+{
+    struct check *c = l->check;
+    bool elects = strstr(f->cure, THEN_ELECT) && !find_fact(l, "wait", strlen("wait"));
+    bool is_done = elects && (add_writes(c, f->cure) || find_fact(l, "certain", strlen("certain")));
+    const char *words = rule->words ? rule->words : "";
+    /* A hosted controller survives what makes Kafka's fail. */
+    bool stops_election = !c->survey->is_hosted && (strstr(words, NO_ELECTION) || strstr(words, ELECTION_LOOP));
+    g_autoptr(GString) what = g_string_new(NULL);
+    g_string_printf(what, "repair %s at ", rule->name);
+    append_printable(what, f->path);
+    g_string_append(what, " as the check says, and check again");
+    if (elects)
+        append_step(c, STEP_ELECT, -1, g_strdup(""));
+    if (!is_done && (elects || stops_election))
+        append_step(c, STEP_BLOCKS_ELECTION, -1, g_strdup(what->str));
+    if (strstr(words, BROKERS_FAIL))
+        append_step(c, STEP_BLOCKS_START, -1, g_strdup(what->str));
+}
+
+/* ---- findings ---- */
+
+/* A missing znode of a topic takes its stamp from what is left of that topic. */
+static char *finding_key(const struct look *l, const struct rule *rule)
+{
+    struct zstat stat = {0};
+    g_autofree char *path = g_strdup(l->path);
+    while (mirror_get(l->check->tree, path, NULL, &stat) != ZOK && path_depth(path) > 3) {
+        g_autofree char *child = path;
+        path = path_parent(child);
+    }
+    return g_strdup_printf("%s %s %" G_GINT64_FORMAT "\n", rule->name, l->path, stat.mzxid);
+}
+
+/* The steps from `first_step` on are this rule's. */
+static void add_finding(struct look *l, const struct rule *rule, guint first_step)
 {
     const struct dialect *d = &l->check->dialect;
     const char *words = d->kraft ? rule->kraft.words : !d->admin_api || rule->admin_api ? rule->words : NULL;
-    if (!words)
+    g_autofree char *key = finding_key(l, rule);
+    if (!words || (l->check->suspects && !g_hash_table_contains(l->check->suspects, key))) {
+        g_array_set_size(l->check->steps, first_step);
         return;
+    }
     give_file(l);
     bool own_cures = d->kraft && rule->kraft.cures[0];
     g_autofree char *cure = choose_cure(l, own_cures ? rule->kraft.cures : rule->cures);
@@ -176,15 +260,23 @@ static void add_finding(struct look *l, const struct rule *rule)
     f->words = expand(l, words, append_printable);
     f->cure = g_strconcat(wait ?: "", other_mount ? "# writes need a kafka:// mount with -o write\n" : "", cure, NULL);
     f->absent_brokers = expand(l, "{absent}", append_printable);
+    f->directory = expand(l, "{log}", append_printable);
+    f->key = g_steal_pointer(&key);
     g_assert(f->words);
+    add_steps_of_cure(l, rule, f);
+    for (guint i = first_step; i < l->check->steps->len; i++) {
+        enum step_kind kind = g_array_index(l->check->steps, struct step, i).kind;
+        f->has_steps |= kind != STEP_BLOCKS_ELECTION && kind != STEP_BLOCKS_START;
+    }
     g_ptr_array_add(l->check->findings, f);
 }
 
 bool look_at(struct look *l, const struct rule *rules, size_t n)
 {
+    guint first_step = l->check->steps->len;
     for (size_t i = 0; i < n; i++)
         if (rules[i].fits(l)) {
-            add_finding(l, &rules[i]);
+            add_finding(l, &rules[i], first_step);
             return true;
         }
     return false;

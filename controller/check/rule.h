@@ -19,6 +19,7 @@
  * placeholders are shell variables: ${NAME:?}. A command behind a `#` ends the line, and follows "# " or ": ".
  */
 #include "controller/check/check.h"
+#include "controller/check/steps.h"
 #include "controller/kafka/dialect.h"
 #include "controller/kafka/znodes.h"
 
@@ -40,7 +41,13 @@ enum { CURES_MAX = 5 };
 #define NEEDS_RAW "# on a live cluster, this needs -o raw:\n"
 #define NEEDS_NOGUARD "# on a live cluster, this needs -o noguard:\n"
 
-/* Consequences that many rules share. */
+/* These end a cure whose rule adds steps (steps.h). The second also makes the cure's commands steps, and adds an
+ * election after them. If the cure has a gap or no command, a person must act first, unless the fact `certain` is
+ * given. */
+#define SEE_STEPS "# follow the steps at the end of this report\n"
+#define THEN_ELECT "# this takes a new controller: follow the steps at the end of this report\n"
+
+/* Consequences that many rules share. A finding with one of them keeps the steps from electing, or starting brokers. */
 #define BROKERS_FAIL "brokers fail at their next start"
 #define MIGRATION_CRASHES "a migration crashes the KRaft controller"
 #define NO_ELECTION "no new controller can be elected"
@@ -74,7 +81,14 @@ struct check {
     const GPtrArray *settings; /* struct check_broker */
     const struct survey *survey;
     GHashTable *local;             /* broker ids (a set) whose log dirs were looked for on this machine */
-    GPtrArray *unmatched_log_dirs; /* char*: those with logs that do not have the cluster's id */
+    GPtrArray *unmatched_log_dirs; /* char*: those with logs that do not have the cluster's and the broker's id */
+    char *cluster_id;              /* NULL if the tree has none */
+    GHashTable *suspects;          /* as in struct check_source */
+    GArray *steps;                 /* as in struct check_report */
+    unsigned old_markers;          /* delete markers that are older than their topics */
+    bool rescues;                  /* as in struct check_report */
+    GHashTable *offline;           /* names (a set) of the hosted topics that have a partition without a leader */
+    GHashTable *removed;           /* names (a set) of the topics that brokers still hold, and the tree does not */
     unsigned unassigned;           /* as in struct check_report */
     unsigned role_findings;        /* as in struct check_report */
     GHashTable *cached;            /* names (a set, borrowed) of the topics in any broker's metadata cache */
@@ -127,6 +141,13 @@ bool certain(struct look *l);
 /* Gives the usual `wait` for these brokers, such as "3" or "3,4". Returns true. */
 bool wait_for(struct look *l, const char *brokers);
 
+/* Adds a step to the sequence. `text` can have places for facts. The step is dropped if the rule's finding is. */
+void add_step(struct look *l, enum step_kind kind, int32_t broker, const char *text);
+/* Adds the steps that move the directory in the fact `dir` out of the broker's log dir. */
+void set_aside(struct look *l, int32_t broker);
+/* Is this broker registered? Unlike is_live(), it knows when all hosted brokers are stopped. */
+bool is_running(const struct check *c, int32_t broker);
+
 /* ---- reading ---- */
 
 /* The node's data, one reference, and its stat; false if it is missing or unreadable. Outputs may be NULL. */
@@ -174,3 +195,6 @@ void check_configs(struct check *c);
 void check_quotas(struct check *c);
 void check_access(struct check *c);
 void check_leftovers(struct check *c);
+void check_held_names(struct check *c);
+/* Keeps the steps of all other rules from causing an unclean election in a hosted partition that has no leader. */
+void check_unclean_elections(struct check *c);

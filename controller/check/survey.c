@@ -1,6 +1,7 @@
 #include "controller/check/survey.h"
 
 #include "controller/kafka/lookup.h"
+#include "fs/base/text.h"
 #include "fs/tree/path.h"
 
 #define TOPICS "/brokers/topics"
@@ -23,6 +24,7 @@ static void free_log_dir(gpointer item)
     g_free(dir->broker_id);
     g_hash_table_unref(dir->topic_ids);
     g_array_unref(dir->logs);
+    g_ptr_array_unref(dir->unknown_names);
     g_free(dir);
 }
 
@@ -38,6 +40,7 @@ struct check_log_dir *check_log_dirs_add(GPtrArray *dirs, const char *path)
     dir->topic_ids = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     dir->logs = g_array_new(FALSE, FALSE, sizeof(struct check_log));
     g_array_set_clear_func(dir->logs, clear_log);
+    dir->unknown_names = g_ptr_array_new_with_free_func(g_free);
     g_ptr_array_add(dirs, dir);
     return dir;
 }
@@ -118,14 +121,23 @@ void survey_forget_roles(struct survey *s)
     s->has_roles = false;
 }
 
+const struct surveyed_broker *survey_broker(const struct survey *s, int32_t id)
+{
+    for (guint i = 0; i < s->brokers->len; i++)
+        if (((const struct surveyed_broker *)s->brokers->pdata[i])->id == id)
+            return s->brokers->pdata[i];
+    return NULL;
+}
+
 bool survey_has_roles_of(const struct survey *s, int32_t broker)
 {
-    for (guint i = 0; i < s->brokers->len; i++) {
-        const struct surveyed_broker *b = s->brokers->pdata[i];
-        if (b->id == broker)
-            return b->has_roles;
-    }
-    return false;
+    const struct surveyed_broker *b = survey_broker(s, broker);
+    return b && b->has_roles;
+}
+
+int survey_held(const struct survey *s, const char *topic)
+{
+    return GPOINTER_TO_INT(g_hash_table_lookup(s->held, topic));
 }
 
 static int64_t last_write(struct mirror *tree, const char *path)
@@ -147,6 +159,7 @@ static void free_broker(gpointer item)
     struct surveyed_broker *b = item;
     g_ptr_array_unref(b->log_dirs);
     g_ptr_array_unref(b->cached_topics);
+    g_ptr_array_unref(b->unread_dirs);
     g_free(b);
 }
 
@@ -159,6 +172,7 @@ struct survey *survey_new(void)
     s->named = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     s->replicas = g_hash_table_new_full(hash_partition, is_same_partition, free_replicas, NULL);
     s->names = g_string_chunk_new(1024);
+    s->held = text_set_new();
     s->roles_zxid = INT64_MAX;
     return s;
 }
@@ -173,14 +187,19 @@ void survey_free(struct survey *s)
     g_ptr_array_unref(s->unseen);
     g_clear_pointer(&s->assignments, g_hash_table_unref);
     g_hash_table_unref(s->named);
+    g_hash_table_unref(s->held);
+    g_free(s->set_aside);
     g_free(s);
 }
 
 struct surveyed_broker *survey_add_broker(struct survey *s, int32_t id)
 {
     struct surveyed_broker *b = g_new(struct surveyed_broker, 1);
-    *b = (struct surveyed_broker){
-            .id = id, .log_dirs = check_log_dirs_new(), .cached_topics = g_ptr_array_new_with_free_func(g_free)};
+    *b = (struct surveyed_broker){.id = id,
+            .log_dirs = check_log_dirs_new(),
+            .cached_topics = g_ptr_array_new_with_free_func(g_free),
+            .unread_dirs = g_ptr_array_new_with_free_func(g_free),
+            .last_notification = -1};
     g_ptr_array_add(s->brokers, b);
     return b;
 }
@@ -246,12 +265,27 @@ char *survey_holdings(const struct survey *s)
         for (guint i = 0; i < broker->cached_topics->len; i++)
             g_string_append_c(g_string_append(out, broker->cached_topics->pdata[i]), '/');
         for (guint d = 0; d < broker->log_dirs->len; d++) {
-            const GArray *logs = ((const struct check_log_dir *)broker->log_dirs->pdata[d])->logs;
-            g_string_append_printf(out, "%u/", logs->len);
+            const struct check_log_dir *dir = broker->log_dirs->pdata[d];
+            const GArray *logs = dir->logs;
+            g_string_append_printf(out, "%u %u %s %s/", logs->len, dir->unknown_names->len, dir->cluster_id ?: "",
+                    dir->broker_id ?: "");
             for (guint i = 0; i < logs->len; i++)
                 g_string_append_c(g_string_append(out, g_array_index(logs, struct check_log, i).name), '/');
         }
     }
+    GHashTableIter it;
+    gpointer key, held;
+    g_hash_table_iter_init(&it, s->replicas);
+    while (g_hash_table_iter_next(&it, &key, NULL)) {
+        for (const struct surveyed_replica *r = key; r; r = r->next) {
+            guint role = ((g_str_hash(r->topic_id) * 31 + (guint)r->leader_epoch) * 31 + (guint)r->partition_epoch) * 2;
+            for (role += r->leads; role > 0; role >>= 6) /* This is much faster than printf. */
+                g_string_append_c(out, (char)('0' + (role & 63)));
+        }
+    }
+    g_hash_table_iter_init(&it, s->held);
+    while (g_hash_table_iter_next(&it, &key, &held))
+        g_string_append_printf(out, "/%c%s", GPOINTER_TO_INT(held), (char *)key);
     for (guint i = 0; i < s->undeleted->len; i++)
         g_string_append(out, g_array_index(s->undeleted, struct undeleted_log, i).path);
     return g_string_free(out, FALSE);

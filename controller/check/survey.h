@@ -12,6 +12,7 @@
  * a topic counts as deleted only if the brokers say so when they are asked for it by name.
  */
 #include "controller/check/check.h"
+#include "controller/kafka/controller_view.h"
 
 struct surveyed_broker {
     int32_t id;
@@ -19,9 +20,13 @@ struct surveyed_broker {
     GPtrArray *cached_topics; /* char*; empty if they were not read */
     bool has_cache;           /* a real broker has listed its cached topics */
     bool has_roles;           /* the survey has its replicas */
+    /* The rest is known only of a hosted broker. */
+    bool is_stopped, is_paused, has_offline_dir;
+    GPtrArray *unread_dirs;    /* char*: log dirs that have failed, or have no meta.properties */
+    int64_t last_notification; /* it ignores numbers up to this one, and the mount gives such numbers; otherwise -1 */
 };
 
-/* What a running broker does with one replica. */
+/* What a running broker does with one replica. Of a stopped hosted broker, it has only the id and the log dir. */
 struct surveyed_replica {
     const char *topic;
     int32_t partition, broker;
@@ -29,7 +34,8 @@ struct surveyed_replica {
     bool leads;
     int32_t leader_epoch;              /* LEADER_EPOCH_NONE if it has accepted no state */
     int32_t cached_leader;             /* in a real broker's cache; LEADER_NONE if there is none, or if unknown */
-    int32_t partition_epoch;           /* of a leader; -1 if unknown */
+    int32_t partition_epoch;           /* -1 if unknown */
+    int64_t topic_czxid;               /* of the znode for which a hosted broker has it; 0 if unknown */
     struct broker_ids *replicas, *isr; /* of a leader; NULL if unknown */
     char topic_id[23];                 /* "" if unknown */
     char *log_dir;                     /* NULL if unknown */
@@ -59,6 +65,9 @@ struct survey {
     GHashTable *replicas;    /* the first struct surveyed_replica of each partition (a set) */
     GStringChunk *names;     /* their topics */
     bool has_roles;          /* some broker has */
+    GHashTable *held;        /* a topic's name -> its enum held_topic, as a hosted controller tells */
+    char *set_aside;         /* where leftovers go; NULL unless the brokers are those of a mount */
+    bool is_unclean;         /* a hosted broker allows unclean elections by default */
     int64_t roles_zxid;      /* of a mounted tree before the roles were read; otherwise INT64_MAX */
     struct mirror *later;    /* the tree after the roles were read, if it was read again; owned */
     bool is_unconfirmed;     /* the other reading has failed, so nothing counts as a leftover */
@@ -73,12 +82,16 @@ void survey_free(struct survey *s);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(Survey, survey_free)
 /* The result belongs to the survey. */
 struct surveyed_broker *survey_add_broker(struct survey *s, int32_t id);
+/* Returns NULL if the survey lacks that broker. */
+const struct surveyed_broker *survey_broker(const struct survey *s, int32_t id);
+/* Returns an enum held_topic, or 0. */
+int survey_held(const struct survey *s, const char *topic);
 /* Returns the topic's entry in `named`, and adds it if necessary. */
 struct named_topic *survey_name_topic(struct survey *s, const char *topic);
 void survey_add_unseen(struct survey *s, const char *fmt, ...) G_GNUC_PRINTF(2, 3);
 /* Returns each topic's name with its znode's data (struct bytes, or NULL). Returns NULL if the topics are unknown. */
 GHashTable *survey_assignments(struct mirror *tree);
-/* Returns a text that differs if the brokers hold other logs or cached topics. It leaves out the topics' ids. */
+/* Returns a text that differs if the brokers hold other logs, roles or cached topics. */
 char *survey_holdings(const struct survey *s);
 /* Returns why a topic that the brokers do not list may be known to them all the same, or NULL. */
 const char *survey_doubt(const struct survey *s, const char *topic, bool may_be_cached);

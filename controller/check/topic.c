@@ -187,10 +187,10 @@ static void check_topic(struct check *c, const char *name, GHashTable *ids)
     bool is_unmarked = !t.deleted && check_unmarked_deletion(c, path, &t);
     if (!is_unmarked)
         check_replicas(c, path, &t);
-    if (!t.deleted && !is_unmarked) {
+    if (!t.deleted && !is_unmarked)
         check_partitions(c, path, &t);
-        check_roles(c, path, &t);
-    }
+    check_roles(c, path, &t, /* only_directories= */ t.deleted || is_unmarked);
+    check_waiting_work(c, path, &t);
     document_clear(&t.doc);
     topic_assignment_free(t.assignment);
     g_array_unref(t.states);

@@ -30,8 +30,11 @@ bool is_live(const struct check *c, int32_t broker);
 
 /* The id that log dirs of brokers with a replica agree on; NULL: none is known. `*ret_certain`: all of them do. */
 const char *log_dirs_topic_id(const struct check *c, const struct topic *t, bool *ret_certain);
-/* The cluster's id that all known log dirs agree on; NULL: none is known. */
-const char *log_dirs_cluster_id(const struct check *c);
+/* The cluster's id that all known log dirs agree on; NULL: none is known. `*ret_certain`: those of all brokers do. */
+const char *log_dirs_cluster_id(const struct check *c, bool *ret_certain);
+/* Adds the findings about a log dir itself. Returns whether its logs belong to this cluster and this broker, which is
+ * -1 if unknown. */
+bool check_log_dir_identity(struct check *c, int32_t broker, const struct check_log_dir *dir);
 
 /* Looks at name, assignment and topic id; `owners`: topic id -> struct id_owner, of the topics so far. */
 void check_assignment(struct check *c, const char *path, const struct topic *t, GHashTable *owners);
@@ -44,7 +47,15 @@ void check_replicas(struct check *c, const char *path, const struct topic *t);
 /* Looks at the states of its partitions. */
 void check_partitions(struct check *c, const char *path, const struct topic *t);
 /* Compares its partitions with what the brokers do with them. */
-void check_roles(struct check *c, const char *path, const struct topic *t);
+void check_roles(struct check *c, const char *path, const struct topic *t, bool only_directories);
+/* Adds the steps that start the hosted brokers which its deletion or its moves wait for. */
+void check_waiting_work(struct check *c, const char *path, const struct topic *t);
+/* Adds the steps that start these brokers, or restart those with an offline log dir. */
+void start_brokers(struct look *l, const struct broker_ids *ids);
+/* Adds the finding about a marker whose deletion the controller has given up, and returns whether it has. */
+bool check_held_deletion(struct look *l);
+/* Fits admin/reassign_partitions if it has a move that does not run. Gives the facts `topic`, `partition` and `why`. */
+bool plan_is_ignored(struct look *l);
 /* If a replica is known to lead, gives the facts `kept`, its broker, and `state`, in which it goes on leading above
  * `epoch`. Returns whether it did. */
 bool give_state_of_leader(struct look *l, const struct topic *t, const struct partition_assignment *p, int32_t epoch);

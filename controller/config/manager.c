@@ -157,7 +157,12 @@ void config_manager_find_others_behind(struct config_manager *m, GHashTable *pat
             g_hash_table_add(paths, g_strdup(path));
 }
 
-void config_manager_change_created(struct config_manager *m, const char *name, bool sequential)
+void config_manager_change_created(struct config_manager *m, const char *name)
 {
-    notification_listener_created(m->listener, name, sequential);
+    notification_listener_created(m->listener, name);
+}
+
+int64_t config_manager_last_change(const struct config_manager *m)
+{
+    return notification_listener_last(m->listener);
 }

@@ -39,8 +39,10 @@ void config_manager_free(struct config_manager *m);
 /* Start of the broker, once: notes which notifications are there and then reads all entities, the broker's own first.
  */
 void config_manager_startup(struct config_manager *m);
-/* The feed made the child `name` of /config/changes. `sequential`: kafkafs has chosen its number. */
-void config_manager_change_created(struct config_manager *m, const char *name, bool sequential);
+/* The feed made the child `name` of /config/changes. */
+void config_manager_change_created(struct config_manager *m, const char *name);
+/* Returns the number up to which the broker ignores notifications, or -1. */
+int64_t config_manager_last_change(const struct config_manager *m);
 /* The first replica of the topic is made here, or was found on the disk: its configuration is read, unless it has
  * not changed since it was read last (LogManager.getOrCreateLog). When the last replica goes, configuration and
  * throttle are forgotten. */

@@ -12,7 +12,6 @@ enum { PURGE_BATCH = 500, REMOVE_AGAIN_MS = 60000 };
 struct notification {
     char *name;
     int64_t number;     /* -1: the name has none */
-    bool sequential;    /* kafkafs has chosen the number; unknown for the notifications that a starting broker finds */
     struct bytes *data; /* until it is processed */
     int64_t czxid;
     int64_t due_ms; /* when the node expires; after that, when it is looked for again */
@@ -26,8 +25,7 @@ struct notification_listener {
     void *arg;
     int64_t start_zxid; /* of the last notification that was there at the start */
     int64_t last_executed;
-    char *last_name; /* that had this number */
-    GSequence *due;  /* struct notification, first due first: what is still to be purged */
+    GSequence *due; /* struct notification, first due first: what is still to be purged */
 };
 
 static void free_notification(void *arg)
@@ -57,7 +55,6 @@ void notification_listener_free(struct notification_listener *l)
     if (!l)
         return;
     g_sequence_free(l->due);
-    g_free(l->last_name);
     g_free(l);
 }
 
@@ -103,9 +100,7 @@ static void purge(struct notification_listener *l, int64_t now)
 
 /* ---- processing ---- */
 
-/* The number at the end of the name: all that follows the length of the prefix, whatever the prefix is. -1 if it
- * is none. */
-static int64_t change_number(const char *name)
+int64_t notification_number(const char *name)
 {
     int64_t number;
     if (strlen(name) <= prefix_length || !java_parse_long(name + prefix_length, &number) || number < 0)
@@ -123,7 +118,7 @@ static struct notification *get_notification(const struct notification_listener 
         return NULL;
     struct notification *n = g_new0(struct notification, 1);
     n->name = g_strdup(name);
-    n->number = change_number(name);
+    n->number = notification_number(name);
     n->data = data;
     n->czxid = stat.czxid;
     n->due_ms = stat.ctime + l->expiry_ms;
@@ -143,17 +138,12 @@ static void complain(const struct notification_listener *l, const char *path, co
     report_unused(l, path, why);
 }
 
-/* A notification hides the later ones to which the user gives a lower number. It does so again after each start, until
- * it is removed. */
 static void complain_of_number(const struct notification_listener *l, const char *path)
 {
-    g_autofree char *last = g_strconcat(parent, "/", l->last_name, NULL);
-    g_autofree char *first = exists(l, last) ? g_strdup_printf("remove %s, then ", last) : g_strdup("");
     l->env.error(l->env.ctx, 0, path,
             "broker %d: notification ignored, because number %" G_GINT64_FORMAT
-            " was already processed; %smount again or restart the broker to reload all configs; or write it to "
-            "%s/config_change_ without a number, which brokers always apply",
-            l->broker_id, l->last_executed, first, parent);
+            " was already processed; write it to %s/config_change_ without a number, or see .state/check",
+            l->broker_id, l->last_executed, parent);
     g_autofree char *why = g_strdup_printf("number %" G_GINT64_FORMAT " was already processed", l->last_executed);
     report_unused(l, path, why);
 }
@@ -177,9 +167,7 @@ static void process(struct notification_listener *l, struct notification *n, boo
 {
     g_autofree char *path = g_strconcat(parent, "/", n->name, NULL);
     bool silent = start && n->due_ms < now;
-    /* Kafka ignores every number up to the last one. Here that holds only for numbers that the user chose, so that one
-     * high number cannot turn off all later changes. A starting broker reads all configs, so it ignores nothing. */
-    bool is_too_low = n->number <= l->last_executed && !n->sequential && !start;
+    bool is_too_low = n->number <= l->last_executed && !start; /* A starting broker reads all configs. */
     if (n->number < 0) {
         if (!silent)
             complain(l, path, "its name does not end in a number");
@@ -188,11 +176,7 @@ static void process(struct notification_listener *l, struct notification *n, boo
     } else if (!silent) {
         execute(l, path, n->data, start);
     }
-    if (n->number > l->last_executed) {
-        l->last_executed = n->number;
-        g_free(l->last_name);
-        l->last_name = g_strdup(n->name);
-    }
+    l->last_executed = MAX(l->last_executed, n->number);
     n->data = bytes_unref(n->data);
     g_sequence_insert_sorted(l->due, n, compare_due, NULL);
 }
@@ -223,15 +207,18 @@ void notification_listener_start(struct notification_listener *l)
     purge(l, now);
 }
 
-void notification_listener_created(struct notification_listener *l, const char *name, bool sequential)
+void notification_listener_created(struct notification_listener *l, const char *name)
 {
     struct notification *n = get_notification(l, name);
     int64_t now = l->env.now_ms(l->env.ctx);
-    if (n)
-        n->sequential = sequential;
     if (n && n->czxid <= l->start_zxid) /* the start was faster than the feed */
         free_notification(n);
     else if (n)
         process(l, n, /* start= */ false, now);
     purge(l, now);
+}
+
+int64_t notification_listener_last(const struct notification_listener *l)
+{
+    return l->last_executed;
 }

@@ -16,6 +16,10 @@ void notification_listener_free(struct notification_listener *l);
 /* The broker starts, and reads all entities after this. So the notifications that are there are only counted and
  * checked, and expired ones purged without a word. */
 void notification_listener_start(struct notification_listener *l);
-/* The feed made the child `name`: processed without listing the others, since the feed has no gaps. If it is
- * `sequential`, kafkafs has numbered it, and it is applied even after a higher number. */
-void notification_listener_created(struct notification_listener *l, const char *name, bool sequential);
+/* The feed made the child `name`: processed without listing the others, since the feed has no gaps. */
+void notification_listener_created(struct notification_listener *l, const char *name);
+/* Returns the highest number that it has processed, or -1. */
+int64_t notification_listener_last(const struct notification_listener *l);
+
+/* Returns the number that follows the length of the prefix, whatever the prefix is, or -1 if there is none. */
+int64_t notification_number(const char *name);

@@ -6,15 +6,14 @@
 #include "controller/core/request_batch.h"
 #include "controller/core/state_machines.h"
 
-/* May this broker be in the set? It is assigned, alive, and the incarnation that the leader speaks of. */
+/* May this broker be in the set? It is alive, and the incarnation that the leader speaks of. */
 static bool is_eligible(struct controller *c, const struct partition *p, const struct alter_partition *a, uint32_t i)
 {
     int32_t id = a->new_isr->id[i];
     const struct broker *b = context_broker(&c->ctx, id);
     int64_t epoch = a->new_isr_epochs ? a->new_isr_epochs[i] : -1;
     /* Kafka does not check the assignment. A leader that has ignored an edit of it still proposes its old replicas. */
-    bool is_assigned = broker_ids_contain(p->replicas, id) || !partition_is_repaired(c, REPAIR_PROPOSAL, p);
-    return is_assigned && replica_is_online(&c->ctx, p, id) && (epoch == -1 || epoch == b->epoch);
+    return replica_is_online(&c->ctx, p, id) && (epoch == -1 || epoch == b->epoch);
 }
 
 static bool all_eligible(struct controller *c, const struct partition *p, const struct alter_partition *a)
@@ -106,8 +105,6 @@ static void alter_partitions(struct controller *c, struct broker_request *r, GPt
     g_autoptr(GArray) writes = state_writes_new();
     g_autoptr(GArray) of = g_array_new(FALSE, FALSE, sizeof(size_t));
     g_autoptr(GPtrArray) named = g_ptr_array_new();
-    g_autoptr(GPtrArray) behind = g_ptr_array_new();
-    g_autoptr(GPtrArray) strange = g_ptr_array_new();
     for (size_t i = 0; i < r->n_partitions; i++) {
         struct alter_partition *a = &r->partitions[i];
         struct partition *p = context_partition(&c->ctx, a->topic->name, a->partition);
@@ -118,14 +115,6 @@ static void alter_partitions(struct controller *c, struct broker_request *r, GPt
         } else if (!a->error) {
             plan_write(c, p, a, writes);
             g_array_append_val(of, i);
-        } else if (a->error == KERR_INVALID_UPDATE_VERSION && !deletion_decides(p->topic)) {
-            if (partition_is_repaired(c, REPAIR_LEADER_EPOCH, p)) {
-                g_ptr_array_add(behind, p);
-            }
-        } else if (a->error == KERR_INELIGIBLE_REPLICA && isr_has_non_replicas(p)) {
-            g_ptr_array_add(strange, p);
-        } else if (a->error == KERR_NOT_CONTROLLER) {
-            leader_epoch_shown(c, p, r->broker_id, a->leader_epoch, behind);
         }
         if (p && p->has_leadership) {
             g_ptr_array_add(named, p);
@@ -136,15 +125,6 @@ static void alter_partitions(struct controller *c, struct broker_request *r, GPt
         batch_update_metadata(c, named->pdata[i]);
     }
     batch_send(c);
-    /* These leaders have another state than the controller, and learn the right one with a new epoch. Either the answer
-     * to their last change was lost, or somebody has written the state by hand. If the leader's epoch is the higher
-     * one, this controller is deposed, and its write fails; or somebody has set the state back. */
-    partitions_renew(c, behind);
-    isr_cleanup(c, strange);
-    batch_send(c);
-    if (strange->len) {
-        partitions_trigger_online(c, NULL);
-    }
 }
 
 void alter_partition(struct controller *c, struct broker_request *r)

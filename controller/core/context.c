@@ -1,5 +1,6 @@
 /* ControllerContext: the controller's memory. See context.h. */
 #include "controller/core/context.h"
+#include "fs/base/text.h"
 #include "fs/tree/path.h"
 
 const char *replica_state_name(enum replica_state state)
@@ -157,6 +158,7 @@ void context_init(struct context *x)
             .topics = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, free_topic),
             .topic_ids = g_hash_table_new(g_str_hash, g_str_equal),
             .deletions = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, free_deletion),
+            .ineligible_names = text_set_new(),
             .removed_partitions = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
             .interned = g_hash_table_new_full(hash_broker_ids, equal_broker_ids, unref_broker_ids, NULL),
             .interned_limit = 64,
@@ -174,6 +176,7 @@ void context_clear(struct context *x)
     g_hash_table_unref(x->topics);
     g_hash_table_unref(x->deletions);
     g_hash_table_unref(x->removed_partitions);
+    g_hash_table_unref(x->ineligible_names);
     broker_ids_unref(x->none);
     g_hash_table_unref(x->interned);
     *x = (struct context){0};
@@ -394,7 +397,6 @@ struct partition *topic_partition_add(struct context *x, struct topic *t, int32_
     p->states = p->few;
     p->id = id;
     p->batch_slot = -1;
-    p->shown_epoch = LEADER_EPOCH_NONE;
     p->scratch = -1;
     p->replicas = context_intern(x, replicas);
     p->adding = context_intern(x, adding);
@@ -530,10 +532,9 @@ bool replica_is_online(const struct context *x, const struct partition *p, int32
 }
 
 /* INT32_MAX is a number that some hand has written; there is nothing above it. */
-int32_t next_leader_epoch(const struct partition *p, int32_t epoch)
+int32_t next_leader_epoch(int32_t epoch)
 {
-    int32_t last = MAX(epoch, p->shown_epoch);
-    return last < INT32_MAX ? last + 1 : last;
+    return epoch < INT32_MAX ? epoch + 1 : epoch;
 }
 
 bool deletion_decides(const struct topic *t)

@@ -48,7 +48,6 @@ struct partition {
     bool reassigning;       /* in Kafka's partitionsBeingReassigned */
     int32_t batch_slot;     /* request_batch.c: its entry in the batch that is being built, -1 outside */
     int32_t scratch;        /* of one function at a time, -1 outside */
-    int32_t shown_epoch;    /* the highest leader epoch that a broker has shown when this one was not above it */
     uint32_t n_states;      /* replicas that have a state: the assigned ones, and those on their way out */
     struct replica *states; /* in the order in which they came: `few`, or allocated */
     struct replica few[REPLICAS_INLINE];
@@ -58,11 +57,12 @@ struct partition {
 
 struct deletion { /* a topic in Kafka's topicsToBeDeleted; the topic itself may be gone already */
     char *name;
-    bool started;    /* topicsWithDeletionStarted */
-    bool ineligible; /* topicsIneligibleForDeletion */
-    bool pending;    /* something changed: resumeDeletions has to look at it */
-    int64_t since;   /* correlation id of the last request before its replicas were told to go (again) */
-    char *failure;   /* what a broker answered last, in words; NULL: nothing failed */
+    bool started;         /* topicsWithDeletionStarted */
+    bool ineligible;      /* topicsIneligibleForDeletion */
+    bool met_dead_broker; /* Kafka then counts it as ineligible, even if that broker had deleted its replicas. */
+    bool pending;         /* something changed: resumeDeletions has to look at it */
+    int64_t since;        /* correlation id of the last request before its replicas were told to go (again) */
+    char *failure;        /* what a broker answered last, in words; NULL: nothing failed */
 };
 
 enum topic_unsaved {
@@ -99,6 +99,9 @@ struct context {
     GHashTable *deletions; /* name -> struct deletion */
     /* The paths of the states (a set) of partitions that had a leader before their topic was removed by hand. */
     GHashTable *removed_partitions;
+    /* The names (a set) of deletions that have ended while they were ineligible. Kafka never clears that flag. */
+    GHashTable *ineligible_names;
+    bool has_plan;        /* The last plan that was read had moves that did not end at once. */
     GHashTable *interned; /* set of struct broker_ids */
     guint interned_limit;
     struct broker_ids *none; /* the empty list */
@@ -157,8 +160,7 @@ void partition_set_reassigning(struct partition *p, bool reassigning);
 void topic_end_reassignments(struct topic *t); /* of all its partitions */
 /* Takes the reference to the ISR over. */
 void partition_set_leadership(struct context *x, struct partition *p, const struct leader_and_isr *l);
-/* What follows `epoch`: above it, and above what brokers have shown. */
-int32_t next_leader_epoch(const struct partition *p, int32_t epoch);
+int32_t next_leader_epoch(int32_t epoch);
 int partition_compare(const void *a, const void *b); /* of two struct partition **: by topic name, id */
 
 /* ---- replicas ---- */

@@ -23,7 +23,6 @@ struct controller_env {
     void *ctx;
     struct dialect dialect;
     struct full_logs *full_logs; /* NULL: no log of the cluster holds messages */
-    bool norepair;               /* -o norepair: controller/kafka/repairs.h */
     /* ---- reads, of what is durable ---- */
     /* ZOK or ZNONODE; either result may be NULL if not wanted. */
     int (*get)(void *ctx, const char *path, struct bytes **ret_data, struct zstat *ret_stat);
@@ -70,6 +69,7 @@ enum controller_event_type {
     EVENT_TOPIC_DELETION,             /* children of /admin/delete_topics: names */
     EVENT_TOPIC_DELETION_RETRY,       /* touch of a marker: names */
     EVENT_PARTITION_REASSIGNMENT,     /* /admin/reassign_partitions created or changed */
+    EVENT_RAW_REASSIGNMENT,           /* the same, by a write in a raw mount */
     EVENT_REPLICA_LEADER_ELECTION,    /* /admin/preferred_replica_election created or changed */
     EVENT_ISR_CHANGE_NOTIFICATION,    /* children of /isr_change_notification */
     EVENT_LOG_DIR_EVENT_NOTIFICATION, /* children of /log_dir_event_notification */

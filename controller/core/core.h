@@ -20,7 +20,6 @@
 #include <inttypes.h>
 #include <string.h>
 #include "controller/kafka/properties.h"
-#include "controller/kafka/repairs.h"
 #include "controller/core/context.h"
 #include "controller/core/controller.h"
 #include "fs/base/text.h"
@@ -53,12 +52,8 @@ struct controller {
     struct context ctx;       /* while active */
     struct batch *batch;
     GPtrArray *pending_deletions; /* struct deletion, borrowed: those with `pending` */
-    unsigned warned_repairs;      /* a bit for each enum repair that this event has warned of */
     struct controller_metrics metrics;
 };
-
-/* Returns whether to make this repair, and if so warns of it, once for each event. `path` is the edited znode. */
-bool controller_repairs(struct controller *c, enum repair repair, const char *path);
 
 /* One line in events, one in errors. */
 #define emit(c, fmt, ...)                                                                                              \

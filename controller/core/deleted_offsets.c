@@ -10,7 +10,7 @@
 
 struct removal {
     struct controller *controller;
-    GHashTable *topics; /* the set of the names of the deleted topics */
+    GHashTable *topics; /* the set of the names of the deleted topics; NULL if all commits go */
     GPtrArray *txns;
     GHashTable *planned; /* the set of the paths that the transactions delete */
 };
@@ -72,10 +72,15 @@ static void plan_commits(struct removal *r, const char *offsets, const char *com
     }
 }
 
+static bool is_deleted(const struct removal *r, const char *topic)
+{
+    return !r->topics || g_hash_table_contains(r->topics, topic);
+}
+
 static bool has_deleted_topic(const struct removal *r, const GPtrArray *topics)
 {
     for (guint i = 0; i < topics->len; i++)
-        if (g_hash_table_contains(r->topics, topics->pdata[i]))
+        if (is_deleted(r, topics->pdata[i]))
             return true;
     return false;
 }
@@ -92,7 +97,7 @@ static void plan_group(struct removal *r, const char *group)
     for (guint i = 0; i < topics->len; i++) {
         g_autofree char *its_offsets = path_join(offsets, topics->pdata[i]);
         g_autofree char *its_commits = path_join(commits, topics->pdata[i]);
-        if (g_hash_table_contains(r->topics, topics->pdata[i]))
+        if (is_deleted(r, topics->pdata[i]))
             plan_commits(r, its_offsets, its_commits);
         /* This is done for every topic, because the deletion of single offsets leaves empty directories. */
         plan_delete_if_emptied(r, its_offsets);
@@ -103,12 +108,25 @@ static void plan_group(struct removal *r, const char *group)
     plan_delete_if_emptied(r, group);
 }
 
+/* Without __consumer_offsets, any running broker coordinates the groups. */
+static bool has_coordinator(const struct context *x, const char *group)
+{
+    const struct topic *t = context_topic(x, OFFSETS_TOPIC);
+    if (!t || t->partitions->len == 0)
+        return true;
+    const struct partition *p = topic_partition(t, group_offsets_partition(group, (int32_t)t->partitions->len));
+    return p && p->has_leadership && replica_is_online(x, p, p->leadership.leader);
+}
+
 static void plan_groups_below(struct removal *r, const char *parent)
 {
     g_autoptr(GArray) groups = r->controller->env.below(r->controller->env.ctx, parent, GROUP_COMMITS);
     for (guint i = 0; i < groups->len; i++) {
-        g_autofree char *group = path_join(parent, g_array_index(groups, struct node_below, i).child);
-        plan_group(r, group);
+        const char *name = g_array_index(groups, struct node_below, i).child;
+        g_autofree char *group = path_join(parent, name);
+        g_autofree char *id = g_str_equal(parent, CONSUMERS) ? g_strdup(name) : g_uri_unescape_string(name, NULL);
+        if (!r->topics || has_coordinator(&r->controller->ctx, id ? id : "")) /* The empty id is named %. */
+            plan_group(r, group);
     }
 }
 
@@ -128,14 +146,14 @@ static int try_removal(struct controller *c, GHashTable *topics)
     return ZOK;
 }
 
-bool deleted_offsets_remove(struct controller *c, const GPtrArray *names)
+bool deleted_offsets_remove(struct controller *c, const GPtrArray *names, bool is_complete)
 {
     g_autoptr(GHashTable) topics = g_hash_table_new(g_str_hash, g_str_equal);
     for (guint i = 0; i < names->len; i++)
         g_hash_table_add(topics, names->pdata[i]);
     int rc = ZOK;
     for (int attempt = 0; attempt < ATTEMPTS && !c->moved; attempt++) {
-        rc = try_removal(c, topics);
+        rc = try_removal(c, is_complete && g_hash_table_contains(topics, OFFSETS_TOPIC) ? NULL : topics);
         bool group_has_changed = rc == ZBADVERSION || rc == ZNOTEMPTY || rc == ZNONODE;
         if (!group_has_changed)
             break;

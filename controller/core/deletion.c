@@ -30,6 +30,7 @@ static void sort_replicas(struct controller *c, struct topic *t, GArray *dead, G
         for (uint32_t r = 0; r < p->n_states; r++) {
             const struct replica *replica = &p->states[r];
             bool online = replica_is_online(&c->ctx, p, replica->broker);
+            t->deletion->met_dead_broker |= !online;
             if (replica->state == REPLICA_DELETION_SUCCESSFUL) {
                 continue;
             }
@@ -43,8 +44,8 @@ static void sort_replicas(struct controller *c, struct topic *t, GArray *dead, G
     }
 }
 
-/* Writes into the tree that these deletions have begun, before the first replica goes: nobody may take half a topic
- * back. Topics for which this fails leave `topics`. */
+/* Writes into the tree that these deletions have begun, before the first replica goes.
+ * Topics for which this fails leave `topics`. */
 static void take_marks(struct controller *c, GPtrArray *topics)
 {
     g_autofree int *rcs = g_new(int, topics->len);
@@ -66,13 +67,18 @@ static void take_marks(struct controller *c, GPtrArray *topics)
 static void start(struct controller *c, GPtrArray *topics)
 {
     g_autoptr(GPtrArray) partitions = g_ptr_array_new();
+    g_autoptr(GPtrArray) names = g_ptr_array_new();
     for (guint i = 0; i < topics->len; i++) {
         struct topic *t = topics->pdata[i];
         if (!t->deletion->started) {
             t->deletion->started = true;
             emit(c, "topic %s deletion started", t->ref->name);
             g_ptr_array_extend(partitions, t->partitions, NULL, NULL);
+            g_ptr_array_add(names, t->ref->name);
         }
+    }
+    if (names->len > 0) {
+        deleted_offsets_remove(c, names, /* is_complete= */ false); /* The deletion's end removes what remains. */
     }
     partitions_change_state(c, partitions, PARTITION_OFFLINE);
     partitions_change_state(c, partitions, PARTITION_NON_EXISTENT);
@@ -86,7 +92,7 @@ static void mark_those_that_stayed(struct controller *c, const GArray *replicas)
         if (replica_get_state(r->p, r->broker) != REPLICA_DELETION_STARTED) {
             struct topic *t = r->p->topic;
             const char *why = partition_state_is_missing(c, r->p)
-                                      ? "was removed, so it takes a new controller (rm controller)"
+                                      ? "was removed, so it takes a new controller (see .state/check)"
                                       : "could not be written";
             deletion_mark_ineligible(c, t, g_strdup_printf("the state of %s-%d %s", t->ref->name, r->p->id, why));
         }
@@ -145,7 +151,7 @@ static void complete_topics(struct controller *c, GPtrArray *names)
         if (t) {
             context_topic_remove(&c->ctx, t);
         }
-        deletion_forget(c, d); /* a later topic of this name begins without notes */
+        deletion_forget(c, d);
         g_ptr_array_add(gone, names->pdata[i]);
     }
     reassignment_node_forget(c, gone);

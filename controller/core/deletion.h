@@ -9,6 +9,8 @@
 bool deletion_enabled(const struct controller *c);
 /* none | queued | started | ineligible: ...; newly allocated */
 char *deletion_text(struct controller *c, const char *topic);
+/* Appends VIEW_HELD_TOPICS. */
+void deletion_list_held(const struct controller *c, GString *out);
 
 /* ---- deletion_queue.c: notes ---- */
 struct deletion *deletion_find(const struct controller *c, const char *topic); /* NULL: not queued */
@@ -36,8 +38,9 @@ void stop_replica_response(
         struct controller *c, int32_t broker_id, struct control_request *request, struct control_response *response);
 
 /* ---- deleted_offsets.c ---- */
-/* Removes what groups have committed in these topics (char*). False: some of it may remain. */
-bool deleted_offsets_remove(struct controller *c, const GPtrArray *names);
+/* Removes the commits in these topics (char*) of each group that has a running coordinator. If the deletion of
+ * __consumer_offsets `is_complete`, it removes all commits. Returns false if some may remain. */
+bool deleted_offsets_remove(struct controller *c, const GPtrArray *names, bool is_complete);
 
 /* ---- deletion_client.c (ControllerDeletionClient): the only way out for the deletion manager ---- */
 /* Removes the nodes of topics that are done: partition states, partitions, topic, configuration, marker. `names`:
@@ -45,10 +48,8 @@ bool deleted_offsets_remove(struct controller *c, const GPtrArray *names);
 void deletion_client_delete_topics(struct controller *c, GPtrArray *names, bool *done);
 /* Removes markers alone (deleteTopicDeletions). */
 void deletion_client_delete_markers(struct controller *c, GPtrArray *names);
-/* Writes the marks of these topics (struct topic): from then on everybody knows that their deletion has begun, and
- * nobody else can remove them (namespace/deletion_marks.h). `rcs`: for each, ZOK, or why it may not begin. */
+/* Writes the marks of these topics (struct topic): from then on everybody knows that their deletion has begun
+ * (namespace/deletion_marks.h). `rcs`: for each, ZOK, or why it may not begin. */
 void deletion_client_take_marks(struct controller *c, GPtrArray *topics, int *rcs);
-/* Has a controller, this one or a former, written the mark of that topic? */
-bool deletion_client_has_begun(struct controller *c, const char *name);
 /* UpdateMetadata for all partitions of these topics (struct topic) to all brokers (sendMetadataUpdate). */
 void deletion_client_send_metadata(struct controller *c, GPtrArray *topics);

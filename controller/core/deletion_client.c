@@ -61,7 +61,7 @@ static void plan_topic(struct controller *c, GPtrArray *txns, struct job *job)
     static const char *const parents[] = {"/brokers/topics/", "/config/topics/", "/admin/delete_topics/"};
     g_autofree char *mark = g_strconcat("/admin/delete_topics/", job->name, NULL);
     struct plan_of_topic plan = {.c = c, .txns = txns, .topic = context_topic(&c->ctx, job->name)};
-    if (!deletion_find(c, job->name)->started && !(plan.topic && c->env.norepair)) {
+    if (!deletion_find(c, job->name)->started && !plan.topic) {
         plan.mark = mark;
     }
     char *paths[G_N_ELEMENTS(parents)];
@@ -117,8 +117,9 @@ static bool delete_round(struct controller *c, struct job *jobs, guint n)
 
 void deletion_client_delete_topics(struct controller *c, GPtrArray *names, bool *done)
 {
-    /* The offsets go first: once the mark is gone, nothing would make a later controller remove them. */
-    if (!deleted_offsets_remove(c, names)) {
+    /* Some groups may have had no coordinator when the deletion began. Their offsets go before the mark, because
+     * nothing would make a later controller remove them. */
+    if (!deleted_offsets_remove(c, names, /* is_complete= */ true)) {
         memset(done, 0, names->len * sizeof *done);
         return;
     }
@@ -139,7 +140,7 @@ void deletion_client_delete_markers(struct controller *c, GPtrArray *names)
     fenced_delete_children(c, "/admin/delete_topics", names);
 }
 
-bool deletion_client_has_begun(struct controller *c, const char *name)
+static bool has_begun(struct controller *c, const char *name)
 {
     g_autofree char *path = g_strconcat("/admin/delete_topics/", name, NULL);
     g_autofree char *path_of_topic = topic_path(name);
@@ -169,9 +170,8 @@ void deletion_client_take_marks(struct controller *c, GPtrArray *topics, int *rc
     g_autofree guint *of = g_new(guint, topics->len);
     for (guint i = 0; i < topics->len; i++) {
         const char *name = ((struct topic *)topics->pdata[i])->ref->name;
-        bool begun = deletion_client_has_begun(c, name);
-        struct txn *txn = begun ? NULL : take_mark(c, name);
-        rcs[i] = begun || c->env.norepair ? ZOK : ZNONODE; /* Kafka goes on without the mark. */
+        struct txn *txn = has_begun(c, name) ? NULL : take_mark(c, name);
+        rcs[i] = ZOK; /* Kafka goes on without the mark. */
         if (txn) {
             of[txns->len] = i;
             g_ptr_array_add(txns, txn);

@@ -22,6 +22,9 @@ void deletion_forget(struct controller *c, struct deletion *d)
     if (t) {
         t->deletion = NULL;
     }
+    if (d->ineligible || d->met_dead_broker) {
+        g_hash_table_add(c->ctx.ineligible_names, g_strdup(d->name));
+    }
     g_ptr_array_remove(c->pending_deletions, d);
     g_hash_table_remove(c->ctx.deletions, d->name);
 }
@@ -87,7 +90,8 @@ void deletion_resume_topic(struct controller *c, const char *topic)
     }
     struct topic *t = context_topic(&c->ctx, topic);
     drop_endless_reassignments(c, t);
-    d->ineligible = !deletion_enabled(c) || (t && t->n_reassigning);
+    d->ineligible = t && t->n_reassigning;
+    d->met_dead_broker = false;
     g_clear_pointer(&d->failure, g_free);
     deletion_note(c, d);
 }
@@ -110,7 +114,11 @@ void deletion_enqueue(struct controller *c, GPtrArray *topics)
         struct deletion *d = enqueue(c, topics->pdata[i]);
         struct topic *t = context_topic(&c->ctx, d->name);
         drop_endless_reassignments(c, t);
-        if (t && t->n_reassigning) {
+        if (t && c->active && g_hash_table_remove(c->ctx.ineligible_names, d->name)) {
+            deletion_mark_ineligible(c, t,
+                    g_strdup("the deletion of an earlier topic of this name was stuck, so it waits for a controller "
+                             "election (see .state/check)"));
+        } else if (t && t->n_reassigning) {
             deletion_mark_ineligible(c, t, NULL); /* after the enqueueing, or it would be lost (LinkedIn PR 14) */
         }
         deletion_note(c, d);
@@ -135,7 +143,7 @@ void deletion_init(struct controller *c)
     for (guint i = 0; i < c->pending_deletions->len; i++) {
         struct deletion *d = c->pending_deletions->pdata[i];
         struct topic *t = context_topic(&c->ctx, d->name);
-        if (t && (!deletion_enabled(c) || has_dead_replica(c, t))) {
+        if (t && has_dead_replica(c, t)) {
             deletion_mark_ineligible(c, t, NULL);
         }
     }

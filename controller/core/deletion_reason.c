@@ -110,11 +110,6 @@ char *deletion_text(struct controller *c, const char *topic)
         add_brokers(c, t, why);
         add_reassignments(t, why);
     }
-    if (!deletion_enabled(c)) {
-        g_autofree char *text =
-                g_strdup_printf("delete.topic.enable is false on broker %d, the controller", c->broker_id);
-        add_reason(why, text);
-    }
     bool only_failed = !why->len; /* nothing happens by itself then */
     if (d->failure || only_failed) {
         add_reason(why, d->failure ? d->failure : "it failed before");
@@ -125,7 +120,24 @@ char *deletion_text(struct controller *c, const char *topic)
     return g_strdup_printf("ineligible: %s", why->str);
 }
 
+void deletion_list_held(const struct controller *c, GString *out)
+{
+    GHashTableIter it;
+    gpointer name, deletion;
+    g_hash_table_iter_init(&it, c->ctx.deletions);
+    while (g_hash_table_iter_next(&it, &name, &deletion)) {
+        bool has_failed = ((const struct deletion *)deletion)->failure;
+        g_string_append_printf(out, "%c%s/", has_failed ? HELD_FAILED : HELD_QUEUED, (char *)name);
+    }
+    g_hash_table_iter_init(&it, c->ctx.ineligible_names);
+    while (c->active && g_hash_table_iter_next(&it, &name, NULL)) {
+        if (!deletion_find(c, name)) {
+            g_string_append_printf(out, "%c%s/", HELD_NAME, (char *)name);
+        }
+    }
+}
+
 bool deletion_enabled(const struct controller *c)
 {
-    return !c->config || c->config->delete_topic_enable; /* an observer knows no broker's settings */
+    return c->config->delete_topic_enable;
 }

@@ -2,65 +2,14 @@
 #include "controller/core/deletion.h"
 #include "controller/core/handlers.h"
 #include "controller/core/nodes.h"
-#include "controller/core/reassignment.h"
-#include "controller/core/request_batch.h"
-#include "controller/core/state_machines.h"
 
-static bool read_marker(struct controller *c, const char *name, struct zstat *ret)
+static bool has_marker(struct controller *c, const char *name)
 {
     g_autofree char *path = g_strconcat("/admin/delete_topics/", name, NULL);
-    return c->env.get(c->env.ctx, path, NULL, ret) == ZOK;
+    return c->env.get(c->env.ctx, path, NULL, NULL) == ZOK;
 }
 
-/* ---- a request that is taken back ---- */
-
-/* A controller that starts ignores the reassignment of a queued topic. Now it counts again. */
-static void take_reassignment_on(struct controller *c, struct topic *t)
-{
-    struct zstat stat;
-    struct topic_assignment *a;
-    topic_node_read(c, t->ref->name, &a, &stat);
-    for (guint i = 0; a && stat.czxid == t->czxid && i < a->partitions->len; i++) {
-        const struct partition_assignment *node = &g_array_index(a->partitions, struct partition_assignment, i);
-        struct partition *p = topic_partition(t, node->partition);
-        if (p && broker_ids_equal(p->replicas, node->replicas)) {
-            partition_assign(&c->ctx, p, broker_ids_ref(node->replicas), broker_ids_ref(node->adding),
-                    broker_ids_ref(node->removing));
-            partition_set_reassigning(p, partition_is_being_reassigned(p));
-        }
-    }
-    topic_assignment_free(a);
-}
-
-/* The topic stays after all. What was left undone while it was queued is done now. */
-static void take_up_again(struct controller *c, struct topic *t)
-{
-    g_autoptr(GArray) dead = replicas_new();
-    g_autoptr(GPtrArray) led = g_ptr_array_new();
-    g_autoptr(GPtrArray) none = g_ptr_array_new();
-    take_reassignment_on(c, t);
-    for (guint i = 0; i < t->partitions->len; i++) {
-        struct partition *p = t->partitions->pdata[i];
-        for (uint32_t r = 0; r < p->replicas->n; r++) {
-            if (!replica_is_online(&c->ctx, p, p->replicas->id[r])) {
-                replicas_add(dead, p, p->replicas->id[r]);
-            }
-        }
-    }
-    replicas_become_offline(c, dead);
-    for (guint i = 0; i < t->partitions->len; i++) {
-        struct partition *p = t->partitions->pdata[i];
-        if (p->has_leadership && replica_is_online(&c->ctx, p, p->leadership.leader)) {
-            g_ptr_array_add(led, p); /* brokers were told that the topic goes, and do not know their last epoch */
-        }
-    }
-    partitions_renew(c, led);
-    batch_send(c);
-    partitions_trigger_online(c, t->ref->name);
-    reassignment_resume_all(c, none);
-}
-
-/* Unless the mount has -o norepair, a mark can only be removed before the deletion has begun, or after its topic. */
+/* As in Kafka, the deletion of a topic goes on without its marker. */
 static void marker_removed(struct controller *c, struct deletion *d)
 {
     struct topic *t = context_topic(&c->ctx, d->name);
@@ -68,17 +17,13 @@ static void marker_removed(struct controller *c, struct deletion *d)
     if (t && !topic_is_there(c, t)) {
         return; /* The TopicChange that follows ends the deletion. */
     }
-    if (t && !controller_repairs(c, REPAIR_WITHDRAWAL, path)) {
-        if (!d->started) { /* Otherwise the mount has already warned. */
-            complain(c, 0, path,
-                    "the deletion stays queued until the next controller election (rm controller). " BEGUN_IN_KAFKA);
-        }
-        return;
-    }
-    emit(c, "topic %s deletion withdrawn", d->name);
-    deletion_forget(c, d);
-    if (t) {
-        take_up_again(c, t);
+    if (!t) {
+        emit(c, "topic %s deletion withdrawn", d->name);
+        deletion_forget(c, d);
+    } else if (!d->started) { /* Otherwise the mount has already warned. */
+        complain(c, 0, path,
+                "the deletion stays queued without its marker; to keep the topic, follow the steps of .state/check. "
+                "Kafka does not wait for a move, and would already have deleted the replicas on the running brokers");
     }
 }
 
@@ -110,20 +55,17 @@ static void add_all_markers(struct controller *c, GHashTable *names)
 
 void topic_deletion(struct controller *c, GHashTable *names)
 {
-    if (c->env.norepair) {
-        add_all_markers(c, names);
-    }
+    add_all_markers(c, names);
     g_autoptr(GPtrArray) sorted = text_sorted_keys(names);
     g_autoptr(GPtrArray) requests = g_ptr_array_new();
     g_autoptr(GPtrArray) good = g_ptr_array_new();
     g_autoptr(GPtrArray) refused = g_ptr_array_new();
     for (guint i = 0; i < sorted->len; i++) {
         struct deletion *d = deletion_find(c, sorted->pdata[i]);
-        struct zstat marker;
-        bool wanted = read_marker(c, sorted->pdata[i], &marker);
+        bool wanted = has_marker(c, sorted->pdata[i]);
         if (d && !wanted) {
             marker_removed(c, d);
-        } else if (wanted && (marker.version == 0 || c->env.norepair)) { /* A restored mark is no new request. */
+        } else if (wanted) {
             g_ptr_array_add(requests, sorted->pdata[i]);
         }
     }
@@ -156,21 +98,18 @@ void topic_deletion_retry(struct controller *c, GHashTable *names)
 }
 
 /* Queues the topics that have a mark (fetchTopicDeletionsInProgress), also those that are gone, since their
- * configuration and mark are still there. Where deletion is disabled, only those count whose deletion has begun; they
- * wait for a controller that may go on. */
+ * configuration and mark are still there. Where deletion is disabled, it removes all marks instead. */
 void deletion_load(struct controller *c)
 {
     g_autoptr(GPtrArray) names = c->env.children(c->env.ctx, "/admin/delete_topics");
-    g_autoptr(GPtrArray) queued = g_ptr_array_new();
-    g_autoptr(GPtrArray) refused = g_ptr_array_new();
-    for (guint i = 0; names && i < names->len; i++) {
-        bool wanted = deletion_enabled(c) || deletion_client_has_begun(c, names->pdata[i]);
-        g_ptr_array_add(wanted ? queued : refused, names->pdata[i]);
+    if (!names || names->len == 0) {
+        return;
     }
-    deletion_enqueue(c, queued);
-    if (refused->len) {
-        complain(c, EPERM, "/admin/delete_topics", "delete.topic.enable is false; %u deletion requests were removed",
-                refused->len);
+    if (deletion_enabled(c)) {
+        deletion_enqueue(c, names);
+        return;
     }
-    deletion_client_delete_markers(c, refused);
+    complain(c, EPERM, "/admin/delete_topics", "delete.topic.enable is false; %u deletion requests were removed",
+            names->len);
+    deletion_client_delete_markers(c, names);
 }

@@ -125,6 +125,9 @@ static void handle_active(struct controller *c, struct controller_event *e)
     case EVENT_PARTITION_REASSIGNMENT:
         reassignment_request(c);
         break;
+    case EVENT_RAW_REASSIGNMENT:
+        reassignment_raw_request(c);
+        break;
     case EVENT_REPLICA_LEADER_ELECTION:
         replica_leader_election(c);
         break;
@@ -202,7 +205,6 @@ static void handle(struct controller *c, struct controller_event *e)
 void controller_handle(struct controller *c, struct controller_event *e)
 {
     int64_t begin = c->env.monotonic_us(c->env.ctx);
-    c->warned_repairs = 0;
     handle(c, e);
     /* Stepping down removes /controller, which is an event. If it does not succeed now, another attempt follows. */
     for (int i = 0; c->moved && i < STEP_DOWN_ATTEMPTS; i++) {

@@ -38,10 +38,11 @@ void topic_deletion(struct controller *c, GHashTable *names);       /* deletion_
 void topic_deletion_retry(struct controller *c, GHashTable *names); /* deletion_request.c */
 /* deletion_request.c; failover, before the topics are loaded: what is queued */
 void deletion_load(struct controller *c);
-void reassignment_request(struct controller *c);    /* the file was made or changed */
-void reassignment_resume(struct controller *c);     /* failover: what it says, then what the topics' nodes say */
-void replica_leader_election(struct controller *c); /* preferred_election.c */
-void auto_preferred_election(struct controller *c); /* preferred_election.c */
+void reassignment_request(struct controller *c);
+void reassignment_raw_request(struct controller *c); /* the file was made or changed */
+void reassignment_resume(struct controller *c);      /* failover: what it says, then what the topics' nodes say */
+void replica_leader_election(struct controller *c);  /* preferred_election.c */
+void auto_preferred_election(struct controller *c);  /* preferred_election.c */
 void unclean_election_enable(struct controller *c, GHashTable *names); /* preferred_election.c */
 void unclean_election(struct controller *c, GHashTable *names);        /* preferred_election.c */
 void allocate_producer_ids(struct controller *c, struct broker_request *request);

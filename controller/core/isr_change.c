@@ -67,45 +67,22 @@ void isr_change_notification(struct controller *c)
 
 /* ---- the state's node itself was written, or removed, by another hand ---- */
 
-/* Somebody has put a broker into the in-sync set by hand. That is accepted, with a warning. */
-static void say_new_members(struct controller *c, const struct partition *p, const struct broker_ids *isr)
+/* Takes a state that a leader or a copy has written, and tells the brokers if its leader or epoch is new. */
+static void adopt(struct controller *c, struct partition *p, struct leader_and_isr *now)
 {
-    for (uint32_t i = 0; p->has_leadership && i < isr->n; i++) {
-        if (!broker_ids_contain(p->leadership.isr, isr->id[i]) && partition_has_messages(c, p)) {
-            g_autofree char *path = partition_state_path(p);
-            complain(c, 0, path,
-                    "broker %d was added to the ISR by hand: if it becomes the leader, messages that it lacks are lost",
-                    isr->id[i]);
-        }
-    }
-}
-
-/* Takes a state that somebody else has written, and tells all brokers. If leader and epoch are still the same, the
- * leader learns of it by a new epoch only: the partition goes to `same_leader`. */
-static void adopt(struct controller *c, struct partition *p, struct leader_and_isr *now, GPtrArray *same_leader)
-{
-    say_new_members(c, p, now->isr);
     bool leader_changed = !p->has_leadership || now->leader != p->leadership.leader ||
                           now->leader_epoch != p->leadership.leader_epoch;
     partition_take_leadership(c, p, now);
-    if (deletion_decides(p->topic)) {
+    if (deletion_decides(p->topic) || !leader_changed) {
         return;
     }
-    if (leader_changed) {
-        if (replica_is_online(&c->ctx, p, p->leadership.leader)) {
-            batch_leader_and_isr_all(c, p, p->replicas, false);
-            partition_set_status(&c->ctx, p, PARTITION_ONLINE);
-        } else {
-            partition_change_state(c, p, PARTITION_OFFLINE);
-        }
+    if (replica_is_online(&c->ctx, p, p->leadership.leader)) {
+        batch_leader_and_isr_all(c, p, p->replicas, false);
+        partition_set_status(&c->ctx, p, PARTITION_ONLINE);
+    } else {
+        partition_change_state(c, p, PARTITION_OFFLINE);
     }
-    /* Before 2.7 leaders write their in-sync sets, and a notification follows. Since then it was somebody's hand, and
-     * the leader does not know. */
-    if (leader_changed) {
-        batch_update_metadata(c, p);
-    } else if (broker_config_ibp_at_least(c->config, 2, 7, 2)) {
-        g_ptr_array_add(same_leader, p);
-    }
+    batch_update_metadata(c, p);
 }
 
 /* Before 2.7, a leader writes its in-sync set itself. */
@@ -121,14 +98,13 @@ static bool is_to_adopt(struct controller *c, const struct partition *p, const s
     if (p->has_leadership && p->leadership.partition_epoch == now->partition_epoch) {
         return false; /* known already */
     }
-    return is_by_leader(c, p, now) || state_is_copied(now) || partition_is_repaired(c, REPAIR_STATE, p);
+    return is_by_leader(c, p, now) || state_is_copied(now);
 }
 
 void partition_state_change(struct controller *c, GHashTable *names)
 {
     g_autoptr(GPtrArray) sorted = text_sorted_keys(names);
     g_autoptr(GPtrArray) touched = g_ptr_array_new();
-    g_autoptr(GPtrArray) same_leader = g_ptr_array_new();
     for (guint i = 0; i < sorted->len; i++) {
         struct partition *p = context_partition_named(&c->ctx, sorted->pdata[i]);
         struct leader_and_isr now;
@@ -145,10 +121,9 @@ void partition_state_change(struct controller *c, GHashTable *names)
             leader_and_isr_clear(&now);
             continue;
         }
-        adopt(c, p, &now, same_leader);
+        adopt(c, p, &now);
         g_ptr_array_add(touched, p);
     }
-    partitions_renew(c, same_leader);
     isr_cleanup(c, touched);
     batch_send(c);
     if (touched->len) {

@@ -1,6 +1,5 @@
-/* In-sync members that are no replicas. They are left when a controller dies in the middle of a reassignment, when
- * somebody writes the state by hand, or when it is that of a former topic of the same name. The leader would propose
- * them again with every change, and be refused. So the controller takes them out, in a new epoch. */
+/* ISR members that are no replicas. A controller that dies in the middle of a reassignment leaves them, and the next
+ * one takes them out in a new epoch. As in Kafka, those that an edit by hand has left stay. */
 #include "controller/core/nodes.h"
 #include "controller/core/request_batch.h"
 #include "controller/core/state_machines.h"
@@ -12,7 +11,7 @@ static bool any_to_expel(const struct partition *p, const struct broker_ids *isr
     return broker_ids_overlap(isr, p->replicas) && !broker_ids_within(isr, p->replicas);
 }
 
-bool isr_has_non_replicas(const struct partition *p)
+static bool isr_has_non_replicas(const struct partition *p)
 {
     return p->has_leadership && any_to_expel(p, p->leadership.isr);
 }
@@ -25,7 +24,7 @@ static void expel(struct controller *c, const struct partition *p, struct leader
     broker_ids_unref(strangers);
     broker_ids_unref(all);
     l->leader = broker_ids_contain(p->replicas, l->leader) ? l->leader : LEADER_NONE;
-    l->leader_epoch = next_leader_epoch(p, l->leader_epoch);
+    l->leader_epoch = next_leader_epoch(l->leader_epoch);
     l->controller_epoch = c->epoch;
 }
 
@@ -45,7 +44,7 @@ static bool expel_now(struct controller *c, struct partition *p, int rc, struct 
     }
     /* The members that a move has dropped are left by a controller that died, and not by an edit. */
     g_autofree char *name = partition_name(p->topic->ref->name, p->id);
-    if (!g_hash_table_contains(x->moves, name) && !partition_is_repaired(c, REPAIR_ISR, p)) {
+    if (!g_hash_table_contains(x->moves, name)) {
         return false;
     }
     expel(c, p, l);

@@ -6,7 +6,7 @@ libcore = static_library('kafka_core', files(
     'leader_epoch.c', 'lists.c', 'log_dir_event.c', 'metrics.c', 'observer.c', 'offline_replicas.c',
     'partition_creation.c', 'partition_election.c', 'partition_views.c', 'partition_messages.c', 'partition_state.c',
     'preferred_election.c', 'producer_ids.c', 'reassignment.c', 'reassignment_node.c', 'reassignment_request.c',
-    'reassignment_steps.c', 'reassignment_update.c', 'repair.c', 'replica_state.c', 'request_batch.c', 'retry.c',
+    'reassignment_steps.c', 'reassignment_update.c', 'replica_state.c', 'request_batch.c', 'retry.c',
     'state_answers.c', 'state_node.c', 'topic_change.c', 'topic_node.c', 'watch.c'),
     include_directories: root, dependencies: [config_dep, kafka_dep])
 core_dep = declare_dependency(link_with: libcore, dependencies: [config_dep, kafka_dep])

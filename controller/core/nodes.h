@@ -14,13 +14,10 @@ int decode_partition_state(struct controller *c, const struct partition *p, cons
 /* Its controller_epoch is above this controller's. Either there is a later controller, or the epoch was set back by
  * hand, or the state came from elsewhere. */
 bool is_of_later_controller(const struct controller *c, const struct leader_and_isr *l);
-/* To that one: this controller has moved, and begins above that epoch if it is elected again. A damaged epoch concerns
- * nothing but its partition. */
+/* Reports such a state, which this controller cannot change. If there is a later controller, this one resigns. */
 void give_way(struct controller *c, const struct partition *p, const struct leader_and_isr *l);
 /* A partition state that this controller may go on from. Gives way to a later one: ZBADVERSION. */
 int read_valid_partition_state(struct controller *c, const struct partition *p, struct leader_and_isr *ret);
-/* controller_repairs() for the partition's state. */
-bool partition_is_repaired(struct controller *c, enum repair repair, const struct partition *p);
 /* Returns whether this is what a mount stores for a copied state (namespace/copied.c), which nobody has led yet. */
 bool state_is_copied(const struct leader_and_isr *l);
 /* It has not been written yet, or somebody has removed it. */

@@ -41,9 +41,7 @@ void replicas_become_offline(struct controller *c, GArray *replicas)
         g_array_append_val(deletion_decides(r->p->topic) ? deleting : normal, *r);
     }
     add_leaderless(c, normal, leaderless);
-    if (c->env.norepair) {
-        add_led_by_strangers(c, leaderless);
-    }
+    add_led_by_strangers(c, leaderless);
     partitions_change_state(c, leaderless, PARTITION_OFFLINE);
     size_t elected = partitions_trigger_online(c, NULL);
     replicas_change_state(c, normal, REPLICA_OFFLINE);

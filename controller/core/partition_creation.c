@@ -42,7 +42,7 @@ static int begin_anew(struct controller *c, const struct creation *n, struct lea
     l->isr = broker_ids_unref(l->isr);
     w.next.isr = broker_ids_ref(n->first.isr);
     w.next.leader = LEADER_NONE;
-    w.next.leader_epoch = next_leader_epoch(n->p, l->leader_epoch);
+    w.next.leader_epoch = next_leader_epoch(l->leader_epoch);
     w.next.controller_epoch = c->epoch;
     g_array_append_val(writes, w);
     write_partition_states(c, writes);
@@ -59,7 +59,7 @@ static void adopt_state(struct controller *c, struct creation *n, GPtrArray *ado
 {
     struct leader_and_isr l;
     int rc = read_partition_state(c, n->p, &l);
-    if (rc == ZOK && !state_is_copied(&l) && !partition_is_repaired(c, REPAIR_STATE, n->p)) {
+    if (rc == ZOK && !state_is_copied(&l)) {
         leader_and_isr_clear(&l);
         n->done = true; /* In Kafka, the partition stays new until the next controller reads its state. */
         return;

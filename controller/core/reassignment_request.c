@@ -56,10 +56,10 @@ static void leave_out_without_state(struct controller *c, GArray *entries, GHash
     for (guint i = 0; i < entries->len && !c->moved; i++) {
         struct reassignment_entry *e = &g_array_index(entries, struct reassignment_entry, i);
         const struct partition *p = context_partition(&c->ctx, e->topic, e->partition);
-        /* With -o norepair, a partition that is taken for its removed predecessor is offline without a state. */
+        /* A partition that is taken for its removed predecessor is offline without a state. */
         bool had_state = p && (p->has_leadership || p->status == PARTITION_OFFLINE);
         if (had_state && p->reassigning && !g_hash_table_contains(refused, e) && partition_state_is_missing(c, p)) {
-            const char *why = "its partition state was removed; to move it, elect a new controller (rm controller)";
+            const char *why = "its partition state was removed; for the way out: cat .state/check";
             complain(c, ENOENT, REASSIGN_PARTITIONS, "%s-%d was skipped: %s", e->topic, e->partition, why);
             fail_writers(c, REASSIGN_PARTITIONS, e->topic, e->partition, why);
             g_hash_table_add(refused, e);
@@ -101,12 +101,28 @@ static GPtrArray *process_file(struct controller *c, bool is_new)
     if (entries && (g_hash_table_size(refused) || entries->len == 0)) {
         reassignment_node_remove(c, refused);
     }
+    c->ctx.has_plan = c->env.get(c->env.ctx, REASSIGN_PARTITIONS, NULL, NULL) == ZOK;
     return partitions;
 }
 
 void reassignment_request(struct controller *c)
 {
     g_ptr_array_unref(process_file(c, false));
+}
+
+/* Kafka watches only the creation of the znode, and sets that watch again when it removes a finished plan. */
+void reassignment_raw_request(struct controller *c)
+{
+    struct partition_iter it = partition_iter(&c->ctx);
+    for (const struct partition *p; c->ctx.has_plan && (p = partition_iter_next(&it));) {
+        if (p->reassigning) {
+            complain(c, 0, REASSIGN_PARTITIONS,
+                    "the moves of an earlier plan are running, so only the next controller reads this one; for the way "
+                    "out: cat .state/check");
+            return;
+        }
+    }
+    reassignment_request(c);
 }
 
 void reassignment_resume(struct controller *c)

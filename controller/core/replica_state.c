@@ -127,7 +127,7 @@ static bool shrink_isr(
             continue;
         }
         changed = true;
-        l->leader_epoch = next_leader_epoch(p, l->leader_epoch);
+        l->leader_epoch = next_leader_epoch(l->leader_epoch);
         l->leader = l->leader == r->broker ? LEADER_NONE : l->leader;
         if (leaves) {
             memmove(isr + at, isr + at + 1, (--n - at) * sizeof(*isr));
@@ -175,7 +175,7 @@ static void removed(struct controller *c, struct partition *p, struct leader_and
 
 static bool remove_now(struct controller *c, struct partition *p, int rc, struct leader_and_isr *l, void *leaving)
 {
-    if (rc == ZNONODE && (!deletion_decides(p->topic) || partition_is_repaired(c, REPAIR_DELETION, p))) {
+    if (rc == ZNONODE && !deletion_decides(p->topic)) {
         /* Somebody removed the node. Nothing to shrink; the replica is offline all the same (KAFKA-6650). */
         set_offline(c, p, leaving);
     }

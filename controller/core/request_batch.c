@@ -21,7 +21,7 @@ struct entry {
 struct batch {
     GArray *entries;    /* struct entry; partition->batch_slot is its index */
     GArray *recipients; /* struct recipient */
-    bool update_metadata, full;
+    bool update_metadata;
     GArray *selected; /* brokers, int32_t: UpdateMetadata only to these, or only to others; NULL: to all */
     bool only_selected;
 };
@@ -147,7 +147,6 @@ void batch_update_metadata_all(struct controller *c)
         batch_update_metadata(c, p);
     }
     c->batch->update_metadata = true;
-    c->batch->full = !c->env.norepair; /* Kafka's brokers keep a topic that was removed by hand until they restart. */
 }
 
 void batch_update_metadata_only(struct controller *c, const GArray *brokers, bool only)
@@ -325,7 +324,6 @@ void batch_send(struct controller *c)
                 .delete_topics = requests + 3 * n};
         if (b->update_metadata) {
             out.update_metadata = new_request(c, API_UPDATE_METADATA);
-            out.update_metadata->full = b->full;
             for (guint i = 0; i < n; i++) {
                 g_array_append_val(out.update_metadata->live_brokers, ((struct broker *)c->ctx.brokers->pdata[i])->id);
             }

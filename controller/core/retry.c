@@ -46,7 +46,6 @@ void retry_writes(struct controller *c)
     take_stale_offline(c);
     isr_cleanup_retry(c);
     partitions_trigger_online(c, NULL);
-    leader_epochs_retry(c);
     topics_save_all(c);
     reassignment_retry(c);
     reassignment_request(c);

@@ -97,6 +97,9 @@ static int append_view(struct controller *c, const struct view_request *r, const
             g_string_append_printf(out, "%d\n", ((const struct partition *)t->partitions->pdata[i])->id);
         }
         break;
+    case VIEW_HELD_TOPICS:
+        deletion_list_held(c, out);
+        break;
     case VIEW_DELETION:
         text = deletion_text(c, r->topic);
         g_string_append_printf(out, "%s\n", text);

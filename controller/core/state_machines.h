@@ -61,17 +61,8 @@ void partitions_bump_leader_epoch(struct controller *c, GPtrArray *partitions);
 /* The same, and it is told to all replicas with the next batch_send(): leader and followers take notice of a state or a
  * replica list that they do not know. */
 void partitions_renew(struct controller *c, GPtrArray *partitions);
-/* A broker has a state of this leader epoch that is not the controller's. If that is not below the controller's, the
- * partition is added to `behind`, to be renewed. */
-void leader_epoch_shown(struct controller *c, struct partition *p, int32_t broker, int32_t epoch, GPtrArray *behind);
-/* LeaderAndIsr was answered: these states can never be taken. Renews those that are still so. */
-void leader_epochs_fenced(struct controller *c, int32_t broker, const struct control_request *request,
-        const struct control_response *response);
-/* Renews those whose epoch could not be written. */
-void leader_epochs_retry(struct controller *c);
 
 /* ---- isr_cleanup.c: in-sync members that are no replicas ---- */
-bool isr_has_non_replicas(const struct partition *p);
 /* Those of these partitions leave; it is told to all replicas with the next batch_send(). A leader among them leaves
  * the partition offline. */
 void isr_cleanup(struct controller *c, GPtrArray *partitions);

@@ -54,12 +54,19 @@ bool is_of_later_controller(const struct controller *c, const struct leader_and_
     return c->active && l->controller_epoch > c->epoch;
 }
 
+static bool is_deposed(struct controller *c)
+{
+    struct zstat stat;
+    return c->env.get(c->env.ctx, "/controller_epoch", NULL, &stat) != ZOK || stat.czxid != c->epoch_czxid ||
+           stat.version != c->epoch_zk_version;
+}
+
 void give_way(struct controller *c, const struct partition *p, const struct leader_and_isr *l)
 {
     g_autofree char *path = partition_state_path(p);
     complain(c, ESTALE, path, "the state's controller_epoch %d is above the current controller's epoch %d",
             l->controller_epoch, c->epoch);
-    if (controller_repairs(c, REPAIR_CONTROLLER_EPOCH, path) && controller_epoch_seen(c, l->controller_epoch)) {
+    if (is_deposed(c) && controller_epoch_seen(c, l->controller_epoch)) {
         controller_moved(c, "a partition's state has the later controller epoch %d", l->controller_epoch);
     }
 }
@@ -73,12 +80,6 @@ int read_valid_partition_state(struct controller *c, const struct partition *p, 
         rc = ZBADVERSION;
     }
     return rc;
-}
-
-bool partition_is_repaired(struct controller *c, enum repair repair, const struct partition *p)
-{
-    g_autofree char *path = partition_state_path(p);
-    return controller_repairs(c, repair, path);
 }
 
 bool state_is_copied(const struct leader_and_isr *l)

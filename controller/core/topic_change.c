@@ -1,7 +1,6 @@
 /* Topics and partitions that come and go (KafkaController.processTopicChange, processPartitionModifications). Other
  * changes by hand to a topic's node have no effect, since reassignments follow the controller's memory. The node stays
- * as it was written until a reassignment writes it, or the next controller reads it. A topic whose node was removed by
- * hand is forgotten, so that its name can be used again. */
+ * as it was written until a reassignment writes it, or the next controller reads it. */
 #include "controller/core/deletion.h"
 #include "controller/core/handlers.h"
 #include "controller/core/nodes.h"
@@ -53,8 +52,7 @@ static bool is_taken_for_predecessor(struct controller *c, const struct partitio
         return false;
     }
     g_autofree char *state = partition_state_path(p);
-    g_autofree char *path = topic_path(p->topic->ref->name);
-    return g_hash_table_remove(c->ctx.removed_partitions, state) && !controller_repairs(c, REPAIR_PARTITION, path);
+    return g_hash_table_remove(c->ctx.removed_partitions, state);
 }
 
 /* KafkaController.onNewPartitionCreation */
@@ -95,24 +93,10 @@ static void load_for_deletion(struct controller *c, struct topic *t)
     deletion_resume_topic(c, t->ref->name);
 }
 
-/* Only a topic that exists can be deleted, so the command first restores the znode. With its old id, the brokers take
- * their logs for the topic's again. Returns NULL if the command is too long to paste. */
-static char *command_to_finish(const struct topic *t)
+static const char *way_to_free_name(const struct controller *c)
 {
-    enum { MAX_ASSIGNMENT = 2000 };
-    struct topic_assignment *a = topic_assignment_new();
-    g_strlcpy(a->topic_id, t->ref->id, sizeof(a->topic_id));
-    for (guint i = 0; i < t->partitions->len; i++) {
-        const struct partition *p = t->partitions->pdata[i];
-        topic_assignment_add(a, p->id, broker_ids_ref(p->replicas), NULL, NULL);
-    }
-    g_autoptr(Bytes) value = topic_assignment_encode(a);
-    g_autofree char *word = text_shell_word(t->ref->name);
-    topic_assignment_free(a);
-    if (value->len > MAX_ASSIGNMENT) {
-        return NULL;
-    }
-    return g_strdup_printf("echo '%s' > brokers/topics/%s && mkdir admin/delete_topics/%s", value->data, word, word);
+    return full_logs_adopt(c->env.full_logs) ? "to see how to make its name usable, use `cat .state/check`"
+                                             : "to make its name usable again, run `sh .state/repair`";
 }
 
 /* As in Kafka, brokers are not told that the topic is gone. But Kafka does not say so. */
@@ -121,13 +105,11 @@ static void say_what_stays(struct controller *c, const struct topic *t)
     if (t->partitions->len == 0) {
         return;
     }
-    g_autofree char *path = topic_path(t->ref->name), *command = command_to_finish(t);
+    g_autofree char *path = topic_path(t->ref->name);
     complain(c, 0, path,
             "only the topic's znode was removed: its logs (%s-0, ...) remain in the log dirs, and brokers still "
-            "cache it; %s `%s`",
-            t->ref->name,
-            command ? "to delete the topic completely, restore it first:" : "to see how to remove the rest, use",
-            command ? command : "cat .state/check");
+            "cache it; %s",
+            t->ref->name, way_to_free_name(c));
 }
 
 /* The deletion must not go on, because it would remove the nodes of a later topic of this name. */
@@ -137,8 +119,8 @@ static void end_deletion(struct controller *c, struct topic *t)
     if (topic_replica_count(t) > t->n_replicas[REPLICA_DELETION_SUCCESSFUL]) {
         complain(c, 0, path,
                 "the deletion has ended, because the topic's znode was removed: the logs that were not deleted yet "
-                "remain in the log dirs. The name is free once admin/delete_topics/%s is removed too",
-                t->ref->name);
+                "remain in the log dirs; %s",
+                way_to_free_name(c));
     }
     deletion_forget(c, t->deletion);
 }
@@ -155,7 +137,6 @@ static void remember_partitions(struct controller *c, const struct topic *t)
 
 static void forget_topic(struct controller *c, struct topic *t)
 {
-    g_autoptr(GPtrArray) names = g_ptr_array_new();
     emit(c, "topic %s forgotten: its node was removed", t->ref->name);
     if (t->deletion) {
         end_deletion(c, t);
@@ -163,14 +144,7 @@ static void forget_topic(struct controller *c, struct topic *t)
         say_what_stays(c, t);
     }
     remember_partitions(c, t);
-    g_autofree char *name = g_strdup(t->ref->name);
-    g_ptr_array_add(names, name);
-    bool moving = t->n_reassigning;
     context_topic_remove(&c->ctx, t);
-    bool is_planned = moving && c->env.get(c->env.ctx, REASSIGN_PARTITIONS, NULL, NULL) == ZOK;
-    if (is_planned && controller_repairs(c, REPAIR_PLAN, REASSIGN_PARTITIONS)) {
-        reassignment_node_forget(c, names);
-    }
 }
 
 static void look_at_topic(struct controller *c, const char *name, GPtrArray *added)
@@ -295,14 +269,9 @@ static void modify_topic(struct controller *c, const char *name, GPtrArray *adde
     }
     give_topic_id(c, t);
     say_ignored(c, t, a);
-    /* A tool from before 2.8 drops the id; brokers would refuse the one that the next controller invents
-     * (KAFKA-14190). */
-    if (t->unsaved != TOPIC_REASSIGNED) {
-        g_autofree char *path = topic_path(name);
-        bool differs = strcmp(t->ref->id, a->topic_id) != 0;
-        bool is_first_id = t->unsaved == TOPIC_LACKS_ID;
-        bool writes_id = differs && (is_first_id || controller_repairs(c, REPAIR_TOPIC_ID, path));
-        t->unsaved = writes_id ? TOPIC_LACKS_ID : TOPIC_SAVED;
+    /* An id that a tool from before 2.8 has dropped is not restored (KAFKA-14190). */
+    if (t->unsaved == TOPIC_LACKS_ID && strcmp(t->ref->id, a->topic_id) == 0) {
+        t->unsaved = TOPIC_SAVED;
     }
     add_new_partitions(c, t, a, added);
     g_ptr_array_add(touched, t);

@@ -91,7 +91,7 @@ struct partition *topic_load_partition(struct controller *c, struct topic *t, co
     struct partition *p = topic_partition_add(&c->ctx, t, a->partition, broker_ids_ref(a->replicas),
             broker_ids_ref(moving ? a->adding : none), broker_ids_ref(moving ? a->removing : none));
     partition_set_reassigning(p, partition_is_being_reassigned(p));
-    if (c->env.norepair && !moving && a->adding->n + a->removing->n > 0 && partition_state_is_missing(c, p)) {
+    if (!moving && a->adding->n + a->removing->n > 0 && partition_state_is_missing(c, p)) {
         g_autofree char *path = partition_state_path(p);
         complain(c, 0, path,
                 "this state is missing, and its partition is being moved and deleted. In Kafka, every new controller "
@@ -144,7 +144,7 @@ void topic_load_leadership(struct controller *c, struct topic *t)
             continue;
         }
         if (is_of_later_controller(c, &l)) {
-            give_way(c, p, &l); /* the start-up goes on in vain, and another one follows */
+            give_way(c, p, &l);
         }
         if (never_led(c, &l)) {
             leader_and_isr_clear(&l);

@@ -128,6 +128,7 @@ const char *controller_event_name(enum controller_event_type type)
             [EVENT_TOPIC_DELETION] = "TopicDeletion",
             [EVENT_TOPIC_DELETION_RETRY] = "TopicDeletionRetry",
             [EVENT_PARTITION_REASSIGNMENT] = "PartitionReassignment",
+            [EVENT_RAW_REASSIGNMENT] = "ZkPartitionReassignment",
             [EVENT_REPLICA_LEADER_ELECTION] = "ReplicaLeaderElection",
             [EVENT_ISR_CHANGE_NOTIFICATION] = "IsrChangeNotification",
             [EVENT_LOG_DIR_EVENT_NOTIFICATION] = "LogDirEventNotification",

@@ -3,7 +3,6 @@
 #include "controller/disk/log_names.h"
 #include "controller/disk/meta_properties.h"
 #include "controller/disk/watcher.h"
-#include "controller/kafka/repairs.h"
 #include "fs/base/clock.h"
 #include "fs/base/explain.h"
 #include <errno.h>
@@ -139,15 +138,15 @@ static void do_take(struct disk_worker *w, struct disk_job *job)
     log_check_doomed(w->dir, undeleted, w); /* The delay begins anew, and must not hide an earlier failure. */
 }
 
-static void say_aside(struct disk_worker *w, enum disk_work work, const struct log_task *t)
+static void say_aside(struct disk_worker *w, const struct log_task *t)
 {
     char name[NAME_MAX + 1];
 
     if (!t->aside || log_name_current(t->topic->name, t->partition, name) != 0)
         return;
-    g_autofree char *renamed = g_strconcat("belonged to another topic of the same name; ",
-            work == DISK_CREATE ? repair_warning(REPAIR_DIRECTORY) : "renamed with the suffix -stray", NULL);
-    warn(w, name, w->dir->keep ? "belongs to another topic of the same name; left in place" : renamed);
+    warn(w, name,
+            w->dir->keep ? "belongs to another topic of the same name; left in place"
+                         : "belonged to another topic of the same name; renamed with the suffix -stray");
 }
 
 static int do_task(struct disk_worker *w, enum disk_work work, struct log_task *t, bool *ret_fatal)
@@ -158,23 +157,16 @@ static int do_task(struct disk_worker *w, enum disk_work work, struct log_task *
     switch (work) {
     case DISK_CREATE:
         r = log_create(w->dir, t);
-        say_aside(w, work, t);
-        *ret_fatal = log_dir_error_is_fatal(r);
+        *ret_fatal = r == -ENOTDIR || log_dir_error_is_fatal(r);
         return r;
     case DISK_DELETE:
         r = log_delete(w->dir, t, monotonic_ms(), atomic_load(&w->delete_delay_ms), ret_fatal);
-        say_aside(w, work, t);
-        return r;
-    case DISK_CHECK:
-        r = log_name_current(t->topic->name, t->partition, name);
-        if (r == 0 && !log_dir_has(w->dir, name))
-            r = -ENOENT;
+        say_aside(w, t);
         return r;
     default:
         r = log_name_current(t->topic->name, t->partition, name);
-        if (r == 0)
-            r = log_set_aside(w->dir, name, t->topic->name, t->partition);
-        *ret_fatal = log_dir_error_is_fatal(r);
+        if (r == 0 && !log_dir_has(w->dir, name))
+            r = -ENOENT;
         return r;
     }
 }

@@ -8,18 +8,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define STRAY_ATTEMPTS 3
-
-int log_set_aside(struct log_dir *d, const char *name, const char *topic, int32_t partition)
-{
-    char stray[NAME_MAX + 1];
-
-    if (d->keep)
-        return 0;
-    log_name_unique(topic, partition, "stray", stray);
-    return renameat2(d->fd, name, d->fd, stray, RENAME_NOREPLACE) < 0 ? -errno : 0;
-}
-
 /* A file that is there already stays as it is, whatever it is. */
 static int make_file(const struct log_dir *d, int fd, const char *name, const char *text)
 {
@@ -71,9 +59,8 @@ static int remove_torn_metadata(int fd)
     return 0;
 }
 
-/* The directory exists: completes it if it may be this replica's. -ESTALE: it was another topic's, and has been
- * set aside. */
-static int complete(struct log_dir *d, struct log_task *task, const char *name, const char *topic_id)
+/* The directory exists: completes it if it may be this replica's. */
+static int complete(struct log_dir *d, const char *name, const char *topic_id)
 {
     char id[23];
     int fd = log_dir_open_child(d->fd, name);
@@ -82,12 +69,8 @@ static int complete(struct log_dir *d, struct log_task *task, const char *name, 
     if (fd < 0)
         return fd;
     r = log_read_topic_id(fd, id);
-    if (r == 0 && topic_ids_differ(id, topic_id)) {
-        r = log_set_aside(d, name, task->topic->name, task->partition);
-        close(fd);
-        task->aside = r == 0;
-        return r < 0 ? r : -ESTALE;
-    }
+    if (r == 0 && topic_ids_differ(id, topic_id))
+        r = -EEXIST;
     if (r == 0 && !d->keep && *topic_id != '\0')
         r = remove_torn_metadata(fd);
     if (r == 0 && !d->keep)
@@ -128,14 +111,7 @@ int log_create(struct log_dir *d, struct log_task *task)
     char name[NAME_MAX + 1];
     int r = log_name_current(task->topic->name, task->partition, name);
 
-    for (int i = 0; r == 0 && i < STRAY_ATTEMPTS; i++) {
+    if (r == 0)
         r = create(d, name, topic_id);
-        if (r != -EEXIST)
-            return r;
-        r = complete(d, task, name, topic_id);
-        if (r != -ESTALE)
-            return r;
-        r = 0;
-    }
-    return r < 0 ? r : -EEXIST;
+    return r == -EEXIST ? complete(d, name, topic_id) : r;
 }

@@ -201,7 +201,9 @@ static int delete_directory(struct log_dir *d, struct log_task *task, const char
     if (r < 0)
         return r;
     if (topic_ids_differ(id, task->topic->id) || (*id == '\0' && !task->future && is_foreign(fd))) {
-        r = log_set_aside(d, name, task->topic->name, task->partition);
+        char stray[NAME_MAX + 1];
+        log_name_unique(task->topic->name, task->partition, "stray", stray);
+        r = !d->keep && renameat2(d->fd, name, d->fd, stray, RENAME_NOREPLACE) < 0 ? -errno : 0;
         task->aside = r == 0;
         return r;
     }
@@ -229,8 +231,10 @@ int log_delete(struct log_dir *d, struct log_task *task, int64_t now_ms, int64_t
     if (!name)
         return 0;
     fd = log_dir_open_child(d->fd, name);
-    if (fd == -ENOENT)
-        return 0;
+    if (fd == -ENOENT) {
+        *ret_fatal = task->is_loaded;
+        return task->is_loaded ? fd : 0;
+    }
     if (fd == -ELOOP) /* a link: it goes, what it points to stays */
         return unlinkat(d->fd, name, 0) < 0 ? -errno : 0;
     if (fd == -ENOTDIR) /* a file of that name is not a replica */

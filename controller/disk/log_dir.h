@@ -92,8 +92,6 @@ int32_t log_start_epoch(int dir, int64_t start);
 extern const char *const log_file_names[];
 /* DISK_CREATE of one task. */
 int log_create(struct log_dir *d, struct log_task *task);
-/* Renames a replica's directory to its `-stray` name. With `keep` nothing is done. */
-int log_set_aside(struct log_dir *d, const char *name, const char *topic, int32_t partition);
 
 /* ---- log_delete.c ---- */
 /* DISK_DELETE of one task, without the fsync. With `delay_ms` the directory is doomed, else removed at once. After

@@ -1,5 +1,6 @@
 #include "controller/engine/commands.h"
 #include <errno.h>
+#include "controller/config/notification.h"
 #include "controller/engine/broker_files.h"
 #include "controller/engine/shutdown.h"
 #include "controller/engine/startup.h"
@@ -8,42 +9,36 @@
 
 /* ---- the tree ---- */
 
-struct new_notification {
-    char *name; /* owned */
-    bool sequential;
-};
-
 struct config_change {
     struct engine_msg msg;      /* first */
-    GArray *notifications;      /* struct new_notification */
+    GPtrArray *notifications;   /* their names */
     struct work_report *report; /* a reference; may be NULL */
 };
 
-static void clear_notification(void *notification)
-{
-    g_free(((struct new_notification *)notification)->name);
-}
-
 static void free_config_change(struct engine_msg *m)
 {
-    g_array_unref(((struct config_change *)m)->notifications);
+    g_ptr_array_unref(((struct config_change *)m)->notifications);
     work_report_unref(((struct config_change *)m)->report);
     g_free(m);
 }
 
 static void handle_config_change(struct engine *e, struct engine_msg *m)
 {
-    const GArray *notifications = ((struct config_change *)m)->notifications;
+    const GPtrArray *notifications = ((struct config_change *)m)->notifications;
 
     e->report = ((struct config_change *)m)->report;
     for (guint i = 0; i < e->brokers->len; i++) {
         struct incarnation *inc = ((struct hosted_broker *)g_ptr_array_index(e->brokers, i))->now;
-        for (guint k = 0; inc && inc->configs && k < notifications->len; k++) {
-            const struct new_notification *n = &g_array_index(notifications, struct new_notification, k);
-            config_manager_change_created(inc->configs, n->name, n->sequential);
-        }
+        for (guint k = 0; inc && inc->configs && k < notifications->len; k++)
+            config_manager_change_created(inc->configs, notifications->pdata[k]);
     }
     e->report = NULL;
+}
+
+void commands_number_above(struct engine *e, const char *notification)
+{
+    if (!e->config.raw)
+        store_number_above(e->config.store, "/config/changes/config_change_", notification_number(notification));
 }
 
 void engine_feed(struct engine *e, const struct commit *commit)
@@ -57,12 +52,11 @@ void engine_feed(struct engine *e, const struct commit *commit)
             continue;
         if (!m) {
             m = engine_msg_new(sizeof *m, handle_config_change, free_config_change);
-            m->notifications = g_array_new(FALSE, FALSE, sizeof(struct new_notification));
-            g_array_set_clear_func(m->notifications, clear_notification);
+            m->notifications = g_ptr_array_new_with_free_func(g_free);
             m->report = commit->txn ? work_report_ref(commit->txn->report) : NULL;
         }
-        struct new_notification n = {g_strdup(name), c->sequential};
-        g_array_append_val(m->notifications, n);
+        g_ptr_array_add(m->notifications, g_strdup(name));
+        commands_number_above(e, name);
     }
     if (m)
         engine_post(e, &m->msg, commit->gen);
@@ -167,6 +161,10 @@ void hosted_start(struct engine *e, int32_t id, void (*answer)(void *arg, int er
         return;
     }
     int r = broker_file_find(&e->config.dialect, e->config.known, id, h ? h->file : NULL, &config, &why);
+    if (r == 0 && e->config.why_no_start && (why = e->config.why_no_start(e->config.mirror, &e->config.dialect))) {
+        broker_config_free(config);
+        r = -EINVAL;
+    }
     if (r < 0) {
         if (h) {
             hosted_fail(h, -r, why);

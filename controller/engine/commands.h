@@ -16,3 +16,6 @@ void commands_respond(void *engine, struct broker_request *request, gen_t gen);
 /* For struct brokers_port. */
 void commands_start(void *engine, int32_t id, gen_t gen, void (*answer)(void *arg, int err), void *arg);
 void commands_kill(void *engine, int32_t id, gen_t gen, void (*answer)(void *arg, int err), void *arg);
+
+/* Brokers ignore numbers up to that of this notification. Without -o raw, later ones therefore get higher numbers. */
+void commands_number_above(struct engine *e, const char *notification);

@@ -268,6 +268,9 @@ void controller_thread_feed(struct controller_thread *t, const struct commit *co
         const struct change *change = &commit->changes[i];
         bool concerns = !own || strcmp(change->path, "/controller") == 0;
         struct controller_event *event = concerns ? controller_event_of_change(change) : NULL;
+        if (event && event->type == EVENT_PARTITION_REASSIGNMENT && commit->txn && commit->txn->is_raw) {
+            event->type = EVENT_RAW_REASSIGNMENT;
+        }
         if (event) {
             push_watch(t, event, commit->gen);
         }

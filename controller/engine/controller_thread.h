@@ -29,7 +29,6 @@ struct controller_thread_config {
     struct settle *settle;
     struct journal *events, *errors;
     struct full_logs *full_logs; /* controller_env.full_logs */
-    bool norepair;               /* controller_env.norepair */
 };
 struct controller_thread *controller_thread_new(const struct controller_thread_config *config);
 /* Once, before the start. */

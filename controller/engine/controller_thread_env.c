@@ -140,7 +140,6 @@ struct controller_env candidate_env(struct candidate *candidate)
             .ctx = candidate,
             .dialect = candidate->thread->config.dialect,
             .full_logs = candidate->thread->config.full_logs,
-            .norepair = candidate->thread->config.norepair,
             .get = env_get,
             .children = env_children,
             .below = env_below,

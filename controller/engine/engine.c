@@ -309,6 +309,9 @@ struct engine *engine_new(const struct engine_config *config)
                     .ctx = e, .request = commands_request, .respond = commands_respond, .fault = hosted_find_fault});
     e->unused = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     e->removing = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    g_autoptr(GPtrArray) notifications = mirror_children(config->mirror, "/config/changes");
+    for (guint i = 0; notifications && i < notifications->len; i++)
+        commands_number_above(e, notifications->pdata[i]);
     return e;
 }
 

@@ -25,8 +25,11 @@ struct engine_config {
     struct journal *events, *errors;
     struct controller_thread *controller; /* gets registrations, and is connected to the brokers */
     struct full_logs *full_logs;          /* what is found in log dirs is told there; NULL: nobody asks */
-    bool norepair;                        /* broker_env.norepair */
-    struct known_brokers *known;          /* of the cluster directory, taken over; NULL for a source without one */
+    bool raw;                             /* -o raw: ZooKeeper's counter alone numbers the notifications */
+    /* Returns why the stored configs keep a broker from starting, or NULL. The mount's own start does not ask, because
+     * production runs with such configs until a restart. It may be NULL. */
+    char *(*why_no_start)(struct mirror *tree, const struct dialect *dialect);
+    struct known_brokers *known; /* of the cluster directory, taken over; NULL for a source without one */
     int64_t config_change_expiry_ms;
     struct clients_port clients;
 };

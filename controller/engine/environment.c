@@ -214,7 +214,6 @@ static struct broker_env broker_env(struct incarnation *inc)
 {
     return (struct broker_env){.ctx = inc,
             .full_logs = inc->engine->config.full_logs,
-            .norepair = inc->engine->config.norepair,
             .disk = env_disk,
             .respond = env_respond,
             .ask_controller = env_ask_controller,

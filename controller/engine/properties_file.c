@@ -66,6 +66,10 @@ static int load(const struct dialect *d, const char *file, bool hosted, struct b
     int rc = settings_file_read(file, dir, values, unresolved, ret_why);
     if (rc < 0)
         return rc;
+    const char *roles = g_hash_table_lookup(values, "process.roles");
+    if (hosted && roles && strstr(roles, "controller") && !strstr(roles, "broker"))
+        return explain(
+                -EINVAL, ret_why, "%s: process.roles=controller describes a KRaft controller, not a broker", file);
     const char *dirs_key = has(values, "log.dirs") ? "log.dirs" : "log.dir";
     if (!hosted && !has(values, dirs_key) && (has(values, "zookeeper.connect") || has(values, "process.roles")))
         g_hash_table_insert(values, g_strdup(dirs_key), g_strdup(KAFKAS_LOG_DIR));

@@ -43,6 +43,8 @@ static void inspect_one(struct inspection *i, const struct hosted_broker *h)
             .failure = h->state == HOSTED_FAILED ? h->why : NULL,
             .log_dirs = h->log_dirs,
             .undeleted = h->undeleted,
+            .is_raw = h->engine->config.raw,
+            .is_adopted = full_logs_adopt(h->engine->config.full_logs),
             .replication_paused = h->replication_paused};
     g_autofree bool *online = inc ? g_new(bool, inc->n_dirs) : NULL;
     g_autofree char *unreachable = inc && h->state == HOSTED_RUNNING ? why_unreachable(inc) : NULL;

@@ -11,6 +11,7 @@ enum controller_view {
     VIEW_QUEUE,
     VIEW_METRICS,
     VIEW_TOPICS,
+    VIEW_HELD_TOPICS, /* for each topic, its enum held_topic, its name and a slash */
     /* of a topic */
     VIEW_PARTITIONS,
     VIEW_DELETION,
@@ -23,6 +24,13 @@ enum controller_view {
     VIEW_REPLICA,
     /* It has no text, and calls `visit` for each partition of the topic, or of all topics. */
     VIEW_EACH_PARTITION,
+};
+
+/* What a controller remembers of a topic's deletion. Its successor knows only the markers. */
+enum held_topic {
+    HELD_QUEUED = 'q',
+    HELD_FAILED = 'f', /* The deletion is queued, and the controller does not try it again by itself. */
+    HELD_NAME = 'n',   /* The next deletion of this name will wait for an election. */
 };
 
 /* All pointers are valid only during the visit. */

@@ -6,12 +6,10 @@
 #include "controller/kafka/requests.h"
 
 enum disk_work {
-    DISK_CREATE, /* makes the replica's directory, or completes one that is torn or lacks the topic id. A directory of
-                    another topic id gets its `-stray` name first, so there is no -EEXIST. */
-    DISK_DELETE, /* renames the directory to `-delete` and removes it, at once or after the delay. One that is not there
-                    counts as deleted; one of another topic id gets its `-stray` name. The log dir is fsynced once a
-                    batch. */
-    DISK_STRAY,  /* renames the directory to its `-stray` name, and never removes it */
+    DISK_CREATE, /* makes the replica's directory, or completes one that is torn or lacks the topic id. The result is
+                    -EEXIST if the directory has another topic id. */
+    DISK_DELETE, /* renames the directory to `-delete` and removes it, at once or after the delay. One of another topic
+                    id gets its `-stray` name. The log dir is fsynced once a batch. */
     DISK_CHECK,  /* changes nothing; the result is -ENOENT if the directory is missing */
 };
 
@@ -20,10 +18,11 @@ struct log_task {
     struct topic_ref *topic; /* owned reference; its id is "" if unknown */
     int32_t partition;
     bool future;    /* DISK_DELETE: the `-future` directory of that replica, not its current one */
+    bool is_loaded; /* DISK_DELETE: the broker has seen the directory, so its absence fails the log dir, as in Kafka */
     uint32_t index; /* the broker's own */
     /* result */
     int err;    /* 0 or -errno. It says nothing about other tasks unless the batch has `failed`. */
-    bool aside; /* DISK_CREATE, DISK_DELETE: what lay there was another topic's and is a `-stray` now */
+    bool aside; /* DISK_DELETE: what lay there was another topic's and is a `-stray` now */
 };
 
 struct disk_batch {

@@ -18,3 +18,6 @@ static inline bool commit_is_current(const struct zstat *commit, const struct zs
 {
     return commit->mzxid == offset->mzxid;
 }
+
+/* Returns the partition of __consumer_offsets that holds the group, or -1 if the id is not UTF-8. */
+int32_t group_offsets_partition(const char *id, int32_t partitions);

@@ -26,6 +26,7 @@ struct hosted_view {
     const char *state;
     const char *failure; /* why the state is `failed`, else NULL */
     bool replication_paused, deletion_paused;
+    bool is_raw, is_adopted;                /* the mount has -o raw, or -o adopt */
     const struct broker_endpoint *endpoint; /* where it serves clients; NULL: nowhere */
     GPtrArray *log_dirs;       /* char *: those of its properties file, as last read; never changed, and may be NULL */
     struct running_broker now; /* all zero while it is stopped; `core` is NULL until it has started */

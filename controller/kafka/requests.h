@@ -156,7 +156,6 @@ struct control_request {
     enum control_api api;
     int64_t correlation_id; /* of the header: counts a controller's requests */
     int32_t controller_id, controller_epoch;
-    bool full; /* UpdateMetadata: what it does not name is not there (Type FULL of version 8) */
     /* StopReplica: each entry deletes a replica of a topic whose deletion has started. No other request has such an
      * entry. Kafka's request lacks this flag, and EPOCH_DURING_DELETE cannot replace it: a reassignment sends that
      * epoch too, if its topic is marked for deletion. */
@@ -173,21 +172,13 @@ struct control_request *control_request_ref(struct control_request *r);
 struct control_request *control_request_unref(struct control_request *r);
 
 /* One answer: `error` is for the whole request; for LeaderAndIsr and StopReplica `partition_errors[i]` belongs to entry
- * i of the request (empty when the whole request failed).
- *
- * LeaderAndIsr knows three refusals by leader epoch, for which Kafka has one. STALE_CONTROLLER_EPOCH: it is known
- * already. FENCED_LEADER_EPOCH: the broker has a later state. NOT_LEADER_OR_FOLLOWER: it has another leader of the same
- * epoch. With the last two, what the controller says can never come true, and `leader_epochs[i]` is the epoch that the
- * broker has, as `CurrentLeader` is in the answers to Fetch and Produce (KIP-951). */
+ * i of the request (empty when the whole request failed). */
 struct control_response {
     enum kafka_error error;
     int32_t controller_epoch; /* with STALE_CONTROLLER_EPOCH: the one that the broker obeys; 0: not told */
     GArray *partition_errors; /* of enum kafka_error */
-    GArray *leader_epochs;    /* of int32_t, as many; NULL: nothing was fenced */
 };
 struct control_response *control_response_new(enum kafka_error error);
-/* Entry `index`, which there is, is refused with one of the last two: the broker has `leader_epoch`. */
-void control_response_fence(struct control_response *r, guint index, enum kafka_error error, int32_t leader_epoch);
 void control_response_free(struct control_response *r);
 
 /* ---- from a broker to the controller ---- */

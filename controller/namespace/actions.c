@@ -62,6 +62,8 @@ static void plan_raw(const struct actions *a, const struct request *r, struct pl
         plan_sequential(r->new_path, (struct bytes *)r->value, ret);
     else
         plan_default(a->admin.mirror, r, ret);
+    if (ret->type == PLAN_TXN)
+        ret->txn->is_raw = true;
 }
 
 /* ---- what is refused outside raw ---- */

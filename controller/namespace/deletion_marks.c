@@ -2,7 +2,6 @@
 #include <errno.h>
 #include <stdint.h>
 #include "controller/kafka/lookup.h"
-#include "controller/kafka/repairs.h"
 #include "fs/tree/path.h"
 
 #define DELETE_TOPICS "/admin/delete_topics"
@@ -12,28 +11,12 @@ const char *marked_topic(const char *path)
     return path ? path_child_of(path, DELETE_TOPICS) : NULL;
 }
 
-/* The mark of a deletion that has begun is put back in the transaction that removes it, so that nobody ever sees the
- * tree without it. */
 static void plan_removal(const struct actions *a, const struct request *r, struct plan *ret)
 {
-    struct bytes *data = NULL;
-    struct zstat stat;
-    if (mirror_get(a->admin.mirror, r->path, &data, &stat) != ZOK) {
-        plan_default(a->admin.mirror, r, ret);
-        return;
-    }
-    struct txn *txn = plan_txn(ret, /* plan_again= */ true);
-    txn_expect(txn, txn_delete(txn, r->path, -1), &stat);
-    bool has_started = lookup_deletion_has_started(a->admin.mirror, marked_topic(r->path));
-    if (has_started && a->norepair) {
-        ret->reason = g_strdup("the deletion goes on until the next controller election (rm controller), which the "
-                               "topic survives; " RESCUE_RISK);
-    } else if (has_started) {
-        txn_create(txn, r->path, bytes_ref(data), 0);
-        txn_set(txn, r->path, bytes_ref(data), 0);
-        ret->reason = g_strdup(repair_warning(REPAIR_MARKER));
-    }
-    bytes_unref(data);
+    plan_default(a->admin.mirror, r, ret);
+    if (ret->type == PLAN_TXN && lookup_deletion_has_started(a->admin.mirror, marked_topic(r->path)))
+        ret->reason = g_strdup("the deletion goes on without its marker. To keep the topic, run `sh .state/repair` "
+                               "before you start a broker or elect a controller; the groups' offsets are already gone");
 }
 
 bool refuse_mark_rename(const struct actions *a, const struct request *r, struct plan *ret)

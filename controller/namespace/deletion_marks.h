@@ -3,8 +3,7 @@
  * The marks in /admin/delete_topics, each of which asks for a topic to be deleted. They act alike in every mount.
  *
  * The controller writes a mark once, before the first replica goes (deletion_client_take_marks()). So a version above 0
- * says that the deletion has begun, to this policy and to every later controller. That must not get lost: such a mark
- * cannot be removed while its topic exists, except with -o norepair, and only the controller writes marks.
+ * says that the deletion has begun, to this policy and to every later controller. Only the controller writes marks.
  */
 #include <cjson/cJSON.h>
 #include "controller/namespace/actions.h"

@@ -241,7 +241,6 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
                     .strict = true,
                     .guard = config->guard},
             .notify = config->notify,
-            .norepair = config->norepair,
             .controller = config->controller,
     };
     p->actions.admin.mover = mover_new(

@@ -32,9 +32,8 @@ struct kafka_policy_config {
     bool guard;                /* accidents are refused; only with `as_live` */
     enum confirm_mode confirm; /* only with `as_live` */
     struct health_options health;
-    bool waits;    /* false with --wait=none */
-    bool notify;   /* -o notify: notifications.h */
-    bool norepair; /* -o norepair: controller/kafka/repairs.h */
+    bool waits;  /* false with --wait=none */
+    bool notify; /* -o notify: notifications.h */
 };
 /* The table is owned by the result; free with kafka_policy_free(). */
 struct policy *kafka_policy_new(const struct kafka_policy_config *config);

@@ -285,6 +285,10 @@ void plan_new_partition(const struct actions *a, const struct request *r, struct
         plan_refuse(ret, EBUSY, "topic %s is being deleted%s", topic, topic_deletion_advice(&a->admin));
     else if (old && path_number(path_name(r->path), &number)) {
         bool made = r->context == CONTEXT_COPY && plan_copied_directory(a, r, old, number, ret);
+        if (r->context != CONTEXT_COPY && !a->admin.as_live && topic_assignment_find(old, number)) {
+            plan_default(a->admin.mirror, r, ret); /* A repair restores the znode of an assigned partition. */
+            made = true;
+        }
         if (!made && !refuse_number(old, topic, number, ret))
             plan_grown(a, r, topic_path, stored, &stat, old, ret);
         if (!made && r->context == CONTEXT_COPY && ret->type == PLAN_REFUSE) /* there are no brokers to place it on */
@@ -296,10 +300,9 @@ void plan_new_partition(const struct actions *a, const struct request *r, struct
 
 bool refuse_partition_state(const struct request *r, struct plan *ret)
 {
-    bool creates = r->type == REQ_CREATE || r->type == REQ_MKDIR;
-    if (creates)
-        plan_refuse(ret, EPERM, "only the controller can create a partition's state");
-    return creates;
+    if (r->type == REQ_MKDIR)
+        plan_refuse(ret, EPERM, "a partition's state is a file");
+    return r->type == REQ_MKDIR;
 }
 
 bool write_removes_topic(const struct admin *a, const char *path)

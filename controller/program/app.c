@@ -179,7 +179,7 @@ static int open_cluster(struct app *a, char **why)
             .guard = !o->raw && (o->guard == GUARD_ON || (guards_by_default && o->guard == GUARD_DEFAULT)),
             .confirm = o->confirm,
             .adopt = o->adopt,
-            .norepair = o->norepair,
+            .raw = o->raw,
             .autocreate = o->autocreate || !(o->noautocreate || o->adopt),
             .client = a->client,
             .notify = o->notify,

@@ -2,6 +2,7 @@
 
 #include "controller/readers/live.h"
 #include "controller/readers/stored_groups.h"
+#include "fs/base/text.h"
 #include "fs/tree/path.h"
 
 struct copy {
@@ -41,12 +42,28 @@ static void add_to_group(void *contents, const char *path, struct bytes *value)
     contents_add_to_group(contents, path, value);
 }
 
+/* Each member subscribes to all of the group's topics, so that the clone holds a deletion even if the group was
+ * rebalancing. A partition has one owner here, although the members of a share group can share it. */
+static void copy_members(struct copy *c, const struct group *g)
+{
+    g_autoptr(GHashTable) taken = text_set_new();
+    WIRE_FOREACH (m, g->members) {
+        struct group_member copy = {.id = m->id, .client = m->client ?: "", .host = m->host ?: ""};
+        WIRE_FOREACH (topic, g->subscribed)
+            *wire_add(c->query->memory, copy.subscribed) = *topic;
+        WIRE_FOREACH (p, m->assigned)
+            if (path_valid_name(p->topic) && p->partition >= 0 &&
+                    g_hash_table_add(taken, g_strdup_printf("%s/%d", p->topic, p->partition)))
+                *wire_add(c->query->memory, copy.assigned) = *p;
+        stored_member_znodes(g->id, &copy, add_to_group, c->contents);
+    }
+}
+
 static void copy_group(struct copy *c, struct group *g)
 {
     g_autofree char *path = stored_group_path(g->id);
     contents_add_group(c->contents, path);
-    if (g->members.n > 0)
-        contents_name(c->contents, "groups that had members, and have none in the clone", g->name);
+    copy_members(c, g);
     if (g->type == GROUP_SHARE || g->type == GROUP_STREAMS)
         contents_name(c->contents, "share and streams groups, which are consumer groups in the clone", g->name);
     group_merge_assignments(c->query->memory, g); /* This sorts the offsets, and removes duplicates. */

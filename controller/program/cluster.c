@@ -1,5 +1,6 @@
 #include "controller/program/cluster.h"
 #include <pthread.h>
+#include "controller/check/check.h"
 #include "controller/admin/live_brokers.h"
 #include "controller/admin/reassign/mover/mover.h"
 #include "controller/engine/broker_files.h"
@@ -58,7 +59,8 @@ static void host_brokers(struct cluster *c, const struct cluster_config *config,
             .errors = config->errors,
             .controller = c->controller,
             .full_logs = c->full_logs,
-            .norepair = config->norepair,
+            .raw = config->raw,
+            .why_no_start = config->adopt ? NULL : check_why_no_start,
             .known = known,
             .config_change_expiry_ms = config->config_change_expiry_ms,
             .clients = server_port(c->server),
@@ -82,7 +84,6 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
             .events = config->events,
             .errors = config->errors,
             .full_logs = c->full_logs,
-            .norepair = config->norepair,
     });
     if (known)
         host_brokers(c, config, known);
@@ -119,7 +120,6 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
             .guard = config->guard,
             .confirm = config->confirm,
             .notify = config->notify,
-            .norepair = config->norepair,
             .waits = config->waits,
             .health = config->health,
     });

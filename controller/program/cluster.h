@@ -29,8 +29,8 @@ struct cluster_config {
     struct poller *poller;
     bool as_live, guard; /* controller/namespace/policy.h */
     enum confirm_mode confirm;
-    bool adopt;      /* host log dirs that hold messages */
-    bool norepair;   /* controller/kafka/repairs.h */
+    bool adopt; /* host log dirs that hold messages */
+    bool raw;
     bool autocreate; /* controller/server/auto_creation.h */
     /* How its brokers are asked, which run elsewhere (controller/client/client.h); stopped before cluster_free(). NULL:
      * those that there are run here. */

@@ -70,7 +70,6 @@ int find_source(const struct options *o, struct source *ret, char **ret_why)
             .read_only = o->read_only,
             .write = o->write,
             .adopt = o->adopt,
-            .norepair = o->norepair,
             .autocreate = o->autocreate || o->noautocreate,
             .raw = o->raw,
             .broker_files = o->broker_files->len > 0,

@@ -50,7 +50,6 @@ static const char other_options[] =
         "      ro                 read-only\n"
         "      noguard            turn off the guards against accidents\n"
         "      notify             notify hosted brokers of each config change\n"
-        "      norepair           like Kafka, do not repair damage from edits by hand\n"
         "      noautocreate       hosted brokers create no topics that clients ask for\n"
         "      autocreate         obey auto.create.topics.enable (default, unless adopt)\n"
         "      raw                exact znode bytes, without validation\n"

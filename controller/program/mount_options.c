@@ -31,10 +31,10 @@ static bool in_list(const char *const *list, const char *name)
     return false;
 }
 
-/* These options are accepted and ignored, because they concern only mount(8) and fstab(5). `mount -t fuse.kafkafs` asks
+/* These options are accepted and ignored, because most concern only mount(8) and fstab(5). `mount -t fuse.kafkafs` asks
  * for `dev`, `suid` and `exec`, which are never granted. */
-static const char *const ignored[] = {"rw", "dev", "suid", "exec", "nodev", "nosuid", "noexec", "auto", "noauto",
-        "user", "nouser", "users", "owner", "group", "defaults", "_netdev", "nofail", "default_permissions",
+static const char *const ignored[] = {"rw", "norepair", "dev", "suid", "exec", "nodev", "nosuid", "noexec", "auto",
+        "noauto", "user", "nouser", "users", "owner", "group", "defaults", "_netdev", "nofail", "default_permissions",
         /* znodes have no time of access */
         "atime", "noatime", "diratime", "nodiratime", "relatime", "norelatime", "strictatime", "nostrictatime",
         "lazytime", "nolazytime", NULL};
@@ -202,7 +202,6 @@ static const struct {
         {"raw", offsetof(struct options, raw)},
         {"write", offsetof(struct options, write)},
         {"adopt", offsetof(struct options, adopt)},
-        {"norepair", offsetof(struct options, norepair)},
         {"notify", offsetof(struct options, notify)},
         {"quiet", offsetof(struct options, quiet)},
         {"wait", offsetof(struct options, wait)},

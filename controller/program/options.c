@@ -344,8 +344,6 @@ int options_parse(int argc, char **argv, struct options *ret, char **ret_why)
         rc = complete_interactive(ret, ret_why);
     if (rc == 0 && ret->confirm != CONFIRM_NONE && ret->raw)
         return explain(-EINVAL, ret_why, "-o confirm cannot judge the writes of -o raw: choose one of them");
-    if (rc == 0 && ret->norepair && ret->adopt)
-        return explain(-EINVAL, ret_why, "-o norepair could lose the messages of -o adopt: choose one of them");
     bool only_prints = ret->command == COMMAND_HELP || ret->command == COMMAND_VERSION;
     if (rc == 0 && ret->with_offsets && ret->command != COMMAND_CLONE && !only_prints)
         return explain(-EINVAL, ret_why, "--with-offsets applies only to --clone");

@@ -46,8 +46,6 @@ static void add_mode(GString *command, const struct options *o, const struct sou
 {
     if (o->adopt)
         add_word(command, "-o ", "adopt");
-    if (o->norepair)
-        add_word(command, "-o ", "norepair");
     if (o->raw)
         add_word(command, "-o ", "raw");
     if (o->guard == GUARD_OFF && (o->interactive || source->kind.live))

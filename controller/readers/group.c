@@ -39,20 +39,6 @@ char *group_id_of(const char *name)
     return group_decode_id(name);
 }
 
-/* Kafka takes the absolute value of Java's String.hashCode(), and 0 for INT32_MIN, whose absolute value overflows. */
-int32_t group_offsets_partition(const char *id, int32_t partitions)
-{
-    g_autoptr(GArray) units = text_utf16(id);
-    if (!units)
-        return -1;
-    uint32_t hash = 0;
-    for (guint i = 0; i < units->len; i++)
-        hash = 31 * hash + g_array_index(units, gunichar2, i);
-    if ((int32_t)hash == INT32_MIN)
-        return 0;
-    return abs((int32_t)hash) % partitions;
-}
-
 struct group *groups_add(struct arena *memory, group_list *groups, const char *id)
 {
     g_autofree char *name = group_file_name(id);

@@ -1,6 +1,7 @@
 #pragma once
 /* The model of a Kafka group of any type, and the text of its files in `.state/groups`. All of a group's data is
  * allocated in one arena. Pure. */
+#include "controller/kafka/group_znodes.h"
 #include "controller/readers/fields.h"
 #include "controller/wire/codec.h"
 
@@ -65,8 +66,6 @@ char *group_decode_id(const char *name);
 char *group_file_name(const char *id);
 /* Reverses group_file_name(). Returns NULL if no id has this name, or if the name was shortened. */
 char *group_id_of(const char *name);
-/* Returns the partition of __consumer_offsets that holds the group, or -1 if the id is not UTF-8. */
-int32_t group_offsets_partition(const char *id, int32_t partitions);
 
 struct group *groups_add(struct arena *memory, group_list *groups, const char *id);
 void groups_sort(const group_list *groups);

@@ -253,6 +253,9 @@ static struct bytes *encode_registration(const struct group_member *m)
     WIRE_FOREACH (p, m->assigned)
         if (!cJSON_GetObjectItemCaseSensitive(subscription, p->topic))
             cJSON_AddNumberToObject(subscription, p->topic, 1);
+    WIRE_FOREACH (topic, m->subscribed)
+        if (!cJSON_GetObjectItemCaseSensitive(subscription, *topic))
+            cJSON_AddNumberToObject(subscription, *topic, 1);
     add_encoded(registration, "member", m->id);
     add_encoded(registration, "client", m->client);
     add_encoded(registration, "host", m->host);
@@ -272,17 +275,18 @@ static void remove_member(struct tree_edit *e, const char *id, const struct grou
 }
 
 /* Spaces in the znode's name are encoded, because the value of an owner znode is stripped when it is read. */
-static void put_member(struct tree_edit *e, const char *id, const struct group_member *m)
+void stored_member_znodes(const char *id, const struct group_member *m,
+        void (*put)(void *arg, const char *path, struct bytes *value), void *arg)
 {
     g_autofree char *encoded = group_encode_id(m->id);
     g_autoptr(GString) name = g_string_new(NULL);
     append_encoded(name, encoded, " ");
     g_autofree char *ids = child_path(id, IDS);
     g_autofree char *registration = path_join(ids, name->str);
-    tree_edit_put(e, registration, encode_registration(m));
+    put(arg, registration, encode_registration(m));
     WIRE_FOREACH (p, m->assigned) {
         g_autofree char *owner = partition_path(id, OWNERS, p->topic, p->partition);
-        tree_edit_put(e, owner, bytes_from_string(name->str));
+        put(arg, owner, bytes_from_string(name->str));
     }
 }
 
@@ -292,7 +296,7 @@ void stored_members_put(struct tree_edit *e, const struct group *g, const group_
         if (group_find_member(members, old->id))
             remove_member(e, g->id, old);
     WIRE_FOREACH (m, *members)
-        put_member(e, g->id, m);
+        stored_member_znodes(g->id, m, put_in_edit, e);
 }
 
 void stored_members_remove(struct tree_edit *e, const char *id)

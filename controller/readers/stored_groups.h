@@ -31,6 +31,9 @@ void stored_commit_znodes(const char *id, const struct group_partition *p,
 void stored_offset_commit(struct tree_edit *e, const char *id, const struct group_partition *p);
 void stored_group_delete(struct mirror *tree, const char *id, struct txn *txn);
 
+/* Calls `put` for each znode of a member, as stored_commit_znodes() does. */
+void stored_member_znodes(const char *id, const struct group_member *m,
+        void (*put)(void *arg, const char *path, struct bytes *value), void *arg);
 /* Adds or replaces members. Each subscribes to the topics of its assigned partitions, and takes those partitions from
  * any other member. Call stored_group_read_members() for `g` first. */
 void stored_members_put(struct tree_edit *e, const struct group *g, const group_members *members);

@@ -23,7 +23,6 @@ struct source_options {
     const char *source; /* as typed */
     enum source_use use;
     bool read_only, write, adopt, raw; /* -o */
-    bool norepair;                     /* -o norepair */
     bool autocreate;                   /* -o autocreate or -o noautocreate */
     bool broker_files;                 /* -b */
     bool brokers;                      /* --brokers */

@@ -3,7 +3,8 @@
 #include "controller/state/file.h"
 
 file_function read_lost_writes, write_lost_writes;                /* lost_writes.c */
-file_function read_source, read_undo, read_check, read_metrics;   /* mount_files.c */
+file_function read_source, read_undo, read_metrics;               /* mount_files.c */
+file_function read_check, read_repair;                            /* repair.c */
 file_function read_own_directory, read_store_copy, read_findings; /* for_commands.c */
 file_function read_held, read_confirm;                            /* held.c */
 file_function read_view, read_replica_states;                     /* controller_files.c */
@@ -52,8 +53,11 @@ struct inventory;
 struct partition_info;
 struct survey;
 struct topic_info;
-/* mount_files.c: returns the report of `.state/check`. The survey may be NULL. */
-struct check_report *check_with_survey(const struct state_file *f, const struct survey *survey);
+/* repair.c: the callers of these three hold `checking`. The survey and the suspects (check.h) may be NULL. */
+struct survey *survey_hosted_brokers(const struct state_file *f);
+struct check_report *check_with_survey(const struct state_file *f, const struct survey *survey, GHashTable *suspects);
+/* Returns the report of `.state/check`. `ret_failure`, which may be NULL, gets what could not be read. */
+struct check_report *check_settled(struct state_file *f, char **ret_failure);
 /* deleted_replicas.c: appends a table with the state and the directory of each replica of a hosted topic. */
 void append_deleted_replicas(struct state_file *f, const struct topic_info *t);
 /* log_tables.c: all topics with their logs, and a warning if some may be missing. False after failing the query. */

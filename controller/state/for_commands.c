@@ -5,7 +5,6 @@
 #include <unistd.h>
 #include "controller/check/findings.h"
 #include "controller/state/files.h"
-#include "controller/state/hosted_survey.h"
 #include "fs/base/relocation.h"
 #include "fs/store/tree_text.h"
 
@@ -51,15 +50,15 @@ void read_findings(struct state_file *f)
 {
     struct state *s = f->state;
     pthread_mutex_lock(&s->checking);
-    g_autoptr(Survey) survey = hosted_survey(f->query->tree, f->query->readers->config.brokers, &s->stuck_scan);
-    struct check_report *report = check_with_survey(f, survey);
+    g_autofree char *failure = NULL;
+    struct check_report *report = check_settled(f, &failure);
     pthread_mutex_unlock(&s->checking);
     const struct source_port *source = &f->query->readers->config.source;
     g_autofree char *why = NULL;
     if (source->inspect_store(source->ctx, add_store_fault, report, &why) < 0)
         add_store_fault(report, "the store", why);
-    if (survey->brokers->len == 0 && survey->failure)
-        query_fail(f->query, EIO, "cannot read the %s", survey->failure);
+    if (failure)
+        query_fail(f->query, EIO, "cannot read the %s", failure);
     findings_encode(report, f->text);
     check_report_free(report);
 }

@@ -87,7 +87,8 @@ static void find_missing(struct health_reading *r, const struct inventory *v, co
     g_autoptr(GHashTable) found = g_hash_table_new(NULL, NULL), surveyed = g_hash_table_new(NULL, NULL);
     for (guint b = 0; b < survey->brokers->len; b++) {
         const struct surveyed_broker *broker = survey->brokers->pdata[b];
-        g_hash_table_add(surveyed, GINT_TO_POINTER(broker->id));
+        if (!broker->is_stopped)
+            g_hash_table_add(surveyed, GINT_TO_POINTER(broker->id));
         for (guint d = 0; d < broker->log_dirs->len; d++) {
             const GArray *logs = ((const struct check_log_dir *)broker->log_dirs->pdata[d])->logs;
             for (guint i = 0; logs && i < logs->len; i++) {
@@ -153,18 +154,23 @@ static void count_faults(const struct health_reading *r, const struct survey *su
 {
     static const char *const leftovers[] = {"log-dir-leftover", "log-dir-stray", "topic-cache-leftover",
             "topic-config-orphan", "delete-marker-left", "log-dir-undeleted", NULL};
-    struct check_report *report = check_with_survey(r->file, survey);
+    struct check_report *report = check_with_survey(r->file, survey, NULL);
+    bool names_directory = false;
     counted->count = 0;
     g_clear_pointer(&counted->first, g_free);
     for (guint i = 0; i < report->findings->len; i++) {
         const struct finding *f = report->findings->pdata[i];
-        if (f->level != CHECK_ERROR && !g_strv_contains(leftovers, f->rule) && !is_unusable(f))
+        bool is_stuck = f->has_steps && !g_str_has_prefix(f->rule, "delete-"); /* Another rule reports deletions. */
+        if (f->level != CHECK_ERROR && !is_stuck && !g_strv_contains(leftovers, f->rule) && !is_unusable(f))
             continue;
         if (repeats_broker_down(r->snapshot, f))
             continue;
-        if (counted->count++ > 0)
+        /* A directory that holds up a move or a deletion is the cause that the other problems do not show. */
+        if (counted->count++ > 0 && (names_directory || !f->directory))
             continue;
-        counted->first = g_strdup_printf("%s at %s", f->rule, f->path);
+        names_directory = f->directory;
+        g_free(counted->first);
+        counted->first = g_strdup_printf("%s at %s", f->rule, f->directory ? f->directory : f->path);
         counted->first_zxid = last_change(r->query->tree, f->path);
     }
     check_report_free(report);
@@ -175,7 +181,7 @@ static void count_faults(const struct health_reading *r, const struct survey *su
 static void read_faults(struct health_reading *r, const struct survey *survey, int64_t zxid)
 {
     struct counted_faults *counted = &r->file->state->counted;
-    char *holdings = survey->failure || survey->has_roles ? NULL : survey_holdings(survey);
+    char *holdings = survey->failure ? NULL : survey_holdings(survey);
     if (!holdings || counted->zxid != mirror_zxid(r->query->tree) || g_strcmp0(holdings, counted->holdings) != 0)
         count_faults(r, survey, counted);
     g_free(counted->holdings);
@@ -200,7 +206,7 @@ static void read_disks_and_check(struct health_reading *r, const struct inventor
     struct state *state = r->file->state;
     pthread_mutex_lock(&state->checking);
     int64_t survey_zxid = mirror_zxid(r->query->tree);
-    g_autoptr(Survey) survey = hosted_survey(r->query->tree, r->query->readers->config.brokers, &state->stuck_scan);
+    g_autoptr(Survey) survey = survey_hosted_brokers(r->file);
     if (survey->failure)
         snapshot_add_gap(
                 r->snapshot, ABOUT_HOSTED_LOGS, NULL, query_format(r->query, "cannot read the %s", survey->failure));

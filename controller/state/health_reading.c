@@ -53,7 +53,7 @@ static void read_deletions(struct health_reading *r)
     if (err != 0)
         query_fail(q, err, DELETE_TOPICS " cannot be read: %s", g_strerror(err));
     g_autoptr(GPtrArray) topics = mirror_children(q->tree, DELETE_TOPICS);
-    /* With -o norepair, a deletion goes on after its marker was removed. */
+    /* A deletion goes on after its marker was removed. */
     WIRE_FOREACH (t, r->snapshot->topics.topics)
         if (topics && q->kind.hosted_brokers && t->is_deleting && !lookup_topic_is_marked(q->tree, t->name))
             g_ptr_array_add(topics, g_strdup(t->name));

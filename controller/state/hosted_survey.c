@@ -1,12 +1,13 @@
 #include "controller/state/hosted_survey.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <pthread.h>
 #include <stdatomic.h>
+#include <sys/stat.h>
 #include <unistd.h>
 #include "controller/broker/broker.h"
-#include "controller/disk/log_names.h"
+#include "controller/config/manager.h"
+#include "controller/state/disk_survey.h"
 #include "fs/base/relocation.h"
 #include "fs/base/text.h"
 
@@ -16,43 +17,51 @@ enum { STALL_SECONDS = 5 };
 struct disk_scan {
     pthread_t thread;
     struct survey *survey;
-    GHashTable *topic_ids; /* "BROKER/DIRECTORY" -> the id of the topic that the broker has in that directory */
-    atomic_uint entries;   /* how many it has read, which shows whether it makes progress */
+    atomic_uint entries; /* how many it has read, which shows whether it makes progress */
 };
 
 /* ---- the brokers' memory ---- */
 
 struct role_reading {
     struct survey *survey;
-    const struct hosted_view *broker;
-    GHashTable *topic_ids;
+    int32_t broker;
 };
-
-static bool add_topic_id(void *role_reading, const struct replica_view *view)
-{
-    const struct role_reading *reading = role_reading;
-    char *key = g_strdup_printf("%d/%s-%d", reading->broker->id, view->topic->name, view->partition);
-    g_hash_table_insert(reading->topic_ids, key, g_string_chunk_insert_const(reading->survey->names, view->topic->id));
-    return true;
-}
 
 static bool add_role(void *role_reading, const struct replica_view *view)
 {
     const struct role_reading *reading = role_reading;
     struct surveyed_replica *r =
-            survey_add_replica(reading->survey, reading->broker->id, view->topic->name, view->partition);
+            survey_add_replica(reading->survey, reading->broker, view->topic->name, view->partition);
     r->is_unknown = view->role == REPLICA_OFFLINE;
     r->leads = view->role == REPLICA_LEADER;
     r->leader_epoch = view->leader_epoch;
+    r->partition_epoch = view->partition_epoch;
+    r->topic_czxid = view->topic_czxid;
     g_strlcpy(r->topic_id, view->topic->id, sizeof r->topic_id);
-    if (view->dir >= 0)
-        r->log_dir = relocated_path(reading->broker->now.log_dirs[view->dir]);
     if (r->leads) {
-        r->partition_epoch = view->partition_epoch;
         r->replicas = broker_ids_ref(view->replicas);
         r->isr = broker_ids_ref(view->isr);
     }
     return true;
+}
+
+void hosted_survey_add_roles(struct survey *s, struct surveyed_broker *broker, const struct running_broker *b)
+{
+    g_autoptr(GPtrArray) topics = metadata_cache_topics(broker_metadata(b->core));
+    for (guint i = 0; i < topics->len; i++)
+        g_ptr_array_add(broker->cached_topics, g_strdup(topics->pdata[i]));
+    broker->has_roles = broker_controller_id(b->core) >= 0;
+    s->has_roles |= broker->has_roles;
+    broker_each_replica(b->core, add_role, &(struct role_reading){s, broker->id});
+    g_autofree char *unclean = config_manager_broker_value(b->configs, "unclean.leader.election.enable");
+    s->is_unclean |= g_strcmp0(unclean, "true") == 0;
+}
+
+void hosted_survey_add_held(struct survey *s, const char *held)
+{
+    g_auto(GStrv) entries = g_strsplit(held, "/", -1);
+    for (char **entry = entries; *entry && **entry; entry++)
+        g_hash_table_insert(s->held, g_strdup(*entry + 1), GINT_TO_POINTER(**entry));
 }
 
 static void add_undeleted(struct survey *s, const struct hosted_view *b)
@@ -70,29 +79,27 @@ static void add_broker(void *disk_scan, const struct hosted_view *b)
 {
     const struct disk_scan *scan = disk_scan;
     struct survey *s = scan->survey;
-    struct role_reading reading = {s, b, scan->topic_ids};
-    add_undeleted(s, b);
-    if (!b->now.core) {
-        survey_add_unseen(s, "log dirs of broker %d (it is %s)", b->id, b->state);
-        return;
-    }
     struct surveyed_broker *broker = survey_add_broker(s, b->id);
-    g_autoptr(GPtrArray) topics = metadata_cache_topics(broker_metadata(b->now.core));
-    for (guint i = 0; i < topics->len; i++)
-        g_ptr_array_add(broker->cached_topics, g_strdup(topics->pdata[i]));
-    for (size_t i = 0; i < b->now.n_log_dirs; i++) {
-        if (b->online[i])
-            check_log_dirs_add(broker->log_dirs, b->now.log_dirs[i]);
-        else
-            survey_add_unseen(s, "log dir %s (it is offline)", b->now.log_dirs[i]);
+    add_undeleted(s, b);
+    broker->is_stopped = !b->now.core;
+    broker->is_paused = b->deletion_paused;
+    s->is_of_copy |= b->is_adopted; /* Adopted log dirs come with a tree from a backup. */
+    size_t n_dirs = b->now.core ? b->now.n_log_dirs : b->log_dirs ? b->log_dirs->len : 0;
+    for (size_t i = 0; i < n_dirs; i++) {
+        g_autofree char *path = relocated_path(b->now.core ? b->now.log_dirs[i] : b->log_dirs->pdata[i]);
+        if (b->now.core ? b->online[i] : !b->failure) { /* A disk that has failed may hang. */
+            check_log_dirs_add(broker->log_dirs, path);
+            continue;
+        }
+        broker->has_offline_dir = true;
+        survey_add_unseen(s, "log dir %s (%s)", path, b->now.core ? "it is offline" : "its broker has failed");
+        g_ptr_array_add(broker->unread_dirs, g_steal_pointer(&path));
     }
-    /* A cluster that repairs edits keeps its brokers' roles equal to the tree, so those need not be read. */
-    broker->has_roles = !broker_repairs(b->now.core) && broker_controller_id(b->now.core) >= 0;
-    s->has_roles |= broker->has_roles;
-    if (broker->has_roles)
-        broker_each_replica(b->now.core, add_role, &reading);
-    broker_each_replica(b->now.core, add_topic_id, &reading);
-    s->is_of_copy |= full_logs_adopt(b->now.full_logs); /* Adopted log dirs come with a tree from a backup. */
+    if (!b->now.core)
+        return;
+    hosted_survey_add_roles(s, broker, &b->now);
+    if (b->is_raw)
+        broker->last_notification = config_manager_last_change(b->now.configs);
 }
 
 /* ---- their disks ---- */
@@ -103,33 +110,44 @@ static void add_failure(struct survey *s, const char *what, const char *why)
     s->failure = s->unseen->pdata[s->unseen->len - 1];
 }
 
-/* Returns 0 or an errno. Only the names are read, because opening every replica would take long on a large cluster. */
-static int list_log_dir(struct disk_scan *scan, int32_t broker, struct check_log_dir *dir)
+/* A running broker has the ids of its replicas in memory. Opening them all would take long on a large cluster. */
+static void read_log_dir(struct disk_scan *scan, struct surveyed_broker *broker, struct check_log_dir *dir)
 {
-    g_autofree char *at_start = dir->path;
-    dir->path = relocated_path(at_start);
-    DIR *entries = opendir(dir->path);
-    if (!entries)
-        return errno;
-    for (;;) {
-        char topic[NAME_MAX + 1];
-        int32_t partition;
-        errno = 0;
-        const struct dirent *e = readdir(entries);
-        if (!e)
-            break;
-        scan->entries++;
-        bool is_directory = e->d_type == DT_DIR || e->d_type == DT_UNKNOWN;
-        enum log_name_kind kind = is_directory ? log_name_parse(e->d_name, topic, &partition) : LOG_UNKNOWN;
-        if (kind != LOG_CURRENT && kind != LOG_STRAY)
+    g_autofree char *why = disk_survey_read(dir, /* reads_ids= */ broker->is_stopped, &scan->entries);
+    g_autofree char *what = g_strconcat("log dir ", dir->path, NULL);
+    if (why || dir->fault)
+        g_ptr_array_add(broker->unread_dirs, g_strdup(dir->path));
+    if (!broker->is_stopped && (why || dir->missing))
+        add_failure(scan->survey, what, why ? why : dir->fault);
+    else if (why)
+        survey_add_unseen(scan->survey, "%s (%s)", what, why);
+}
+
+static void match_logs(struct survey *s, const struct surveyed_broker *broker, struct check_log_dir *dir)
+{
+    for (guint i = 0; i < dir->logs->len; i++) {
+        struct check_log *log = &g_array_index(dir->logs, struct check_log, i);
+        struct surveyed_replica *r = survey_find_replica(s, broker->id, log->topic, log->partition);
+        if (log->stray || (r ? r->log_dir != NULL : !broker->is_stopped))
             continue;
-        g_autofree char *key = g_strdup_printf("%d/%s", broker, e->d_name);
-        const char *topic_id = g_hash_table_lookup(scan->topic_ids, key);
-        check_log_dir_add(dir, e->d_name, topic, partition, topic_id, kind == LOG_STRAY);
+        if (r) {
+            g_strlcpy(log->topic_id, r->topic_id, sizeof log->topic_id);
+        } else {
+            r = survey_add_replica(s, broker->id, log->topic, log->partition);
+            r->is_unknown = true;
+            g_strlcpy(r->topic_id, log->topic_id, sizeof r->topic_id);
+        }
+        r->log_dir = g_strdup(dir->path);
     }
-    int err = errno;
-    closedir(entries);
-    return err;
+}
+
+void hosted_survey_match_logs(struct survey *s)
+{
+    for (guint b = 0; b < s->brokers->len; b++) {
+        const struct surveyed_broker *broker = s->brokers->pdata[b];
+        for (guint i = 0; i < broker->log_dirs->len; i++)
+            match_logs(s, broker, broker->log_dirs->pdata[i]);
+    }
 }
 
 static void forget_removed(struct disk_scan *scan)
@@ -146,16 +164,11 @@ static void *list_log_dirs(void *disk_scan)
     pthread_setname_np(pthread_self(), "scan");
     forget_removed(scan);
     for (guint b = 0; b < scan->survey->brokers->len; b++) {
-        const struct surveyed_broker *broker = scan->survey->brokers->pdata[b];
-        for (guint i = 0; i < broker->log_dirs->len; i++) {
-            struct check_log_dir *dir = broker->log_dirs->pdata[i];
-            int err = list_log_dir(scan, broker->id, dir);
-            g_autofree char *what = g_strconcat("log dir ", dir->path, NULL);
-            if (err != 0)
-                add_failure(scan->survey, what, g_strerror(err));
-        }
+        struct surveyed_broker *broker = scan->survey->brokers->pdata[b];
+        for (guint i = 0; i < broker->log_dirs->len; i++)
+            read_log_dir(scan, broker, broker->log_dirs->pdata[i]);
     }
-    g_clear_pointer(&scan->topic_ids, g_hash_table_unref);
+    hosted_survey_match_logs(scan->survey);
     return NULL;
 }
 
@@ -206,7 +219,8 @@ static struct survey *failed_survey(const char *why)
     return s;
 }
 
-struct survey *hosted_survey(struct mirror *tree, const struct brokers_port *brokers, struct disk_scan **stuck)
+struct survey *hosted_survey(struct mirror *tree, const struct brokers_port *brokers,
+        const struct controller_port *controller, struct disk_scan **stuck)
 {
     static const char hangs[] = "a disk does not respond";
     if (*stuck && !collect(*stuck))
@@ -214,15 +228,21 @@ struct survey *hosted_survey(struct mirror *tree, const struct brokers_port *bro
     *stuck = NULL;
     g_autofree struct disk_scan *scan = g_new0(struct disk_scan, 1);
     scan->survey = new_survey();
-    scan->topic_ids = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     scan->survey->roles_zxid = mirror_zxid(tree);
     scan->survey->assignments = survey_assignments(tree);
     scan->survey->is_unconfirmed = !scan->survey->assignments;
-    int err = brokers->inspect(brokers->ctx, -1, add_broker, scan);
+    struct stat st;
+    g_autofree char *directory = relocation_identify(&st);
+    scan->survey->set_aside = g_build_filename(directory ? directory : ".", "set-aside", NULL);
+    g_autoptr(GString) held = g_string_new(NULL);
+    const struct view_request request = {.view = VIEW_HELD_TOPICS, .partition = -1, .broker = -1};
+    int err = controller->show(controller->ctx, &request, held);
+    hosted_survey_add_held(scan->survey, held->str);
+    if (err == 0)
+        err = brokers->inspect(brokers->ctx, -1, add_broker, scan);
     if (err == 0)
         err = pthread_create(&scan->thread, NULL, list_log_dirs, scan);
     if (err != 0) {
-        g_hash_table_unref(scan->topic_ids);
         survey_free(scan->survey);
         return failed_survey(g_strerror(err));
     }

@@ -84,6 +84,7 @@ static const struct state_row declared_rows[] = {
     {"confirm", "-o confirm: write a held write's id to apply it", .read = read_confirm, .needs = NEEDS_CONFIRM,
         .planned = true, .scope = SCOPE_LEAST},
     {"check", "problems in the metadata, and how to fix them", .read = read_check},
+    {"repair", "hosted cluster: a script that ends its stuck states", .read = read_repair, .needs = NEEDS_HOSTED},
     {"metrics", "Prometheus metrics", .read = read_metrics, .scope = SCOPE_TOPICS | SCOPE_ACLS,
         .reports_outage = true},
     {"bootstrap", "the brokers' addresses, for --bootstrap-server", .read = read_bootstrap,

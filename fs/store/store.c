@@ -112,3 +112,10 @@ void store_close(struct store *s)
     if (s)
         s->ops->close(s);
 }
+
+void store_number_above(struct store *s, const char *prefix, int64_t number)
+{
+    s->raised_prefix = prefix;
+    if (number >= s->lowest_number && number < INT64_MAX)
+        s->lowest_number = number + 1;
+}

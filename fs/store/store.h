@@ -59,6 +59,10 @@ int store_start(struct store *s);
  * transactions. Not after store_start(). */
 size_t store_step(struct store *s);
 
+/* Makes the embedded store give the sequential znodes of `prefix`, a static path, numbers above this one. It keeps one
+ * prefix. Call it before store_start() or from the feed. */
+void store_number_above(struct store *s, const char *prefix, int64_t number);
+
 /* Queues a transaction; never blocks. Any thread. From here it belongs to the store until `done`. One without
  * operations is answered when everything that the store had acknowledged to anybody by now has been published. With
  * `refreshes`, that includes what an ensemble does not announce: changes of ACLs, and unreadable nodes. */
@@ -140,4 +144,6 @@ struct store {
     /* These count how often the embedded store has failed to keep the work of the controller or a broker: because it
      * has failed for good, and because it was full. Any thread may read them. */
     _Atomic unsigned failures, shortages;
+    const char *raised_prefix; /* These two are set by store_number_above(). */
+    int64_t lowest_number;
 };

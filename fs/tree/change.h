@@ -15,7 +15,6 @@ struct change {
     struct zstat stat;  /* the node's, after the change (before it for NODE_DELETED) */
     int64_t parent_pzxid;
     int32_t parent_cversion; /* NODE_CREATED, NODE_DELETED: the parent's, after the change */
-    bool sequential;         /* NODE_CREATED: the embedded store has chosen the number in its name */
     /* filled in by mirror_apply(), for the kernel notices; 0 where there is none */
     uint64_t ino;            /* the node's inode number after the change (before it for NODE_DELETED) */
     uint64_t old_ino;        /* the number it had, if a file became a directory by this change, else 0 */

@@ -45,6 +45,7 @@ struct txn {
     /* It removes nothing, but what removes something cannot do without it: it may take from the pages that a full store
      * keeps for removals. */
     bool makes_room;
+    bool is_raw;                /* a user has written it in a raw mount, so it acts as it would in ZooKeeper */
     bool refreshes;             /* without operations: a polled store first reads everything again */
     gen_t gen;                  /* generation of its cause; the submitter holds it until `done` (settle.h) */
     struct work_report *report; /* borrowed until `done`; NULL unless the submitter wants it (work_report.h) */

@@ -55,7 +55,6 @@ static void note_change(struct applier *a, enum change_type type, const struct o
             .stat = e->node.stat,
             .parent_pzxid = parent ? parent->node.stat.pzxid : 0,
             .parent_cversion = parent ? parent->node.stat.cversion : 0,
-            .sequential = type == NODE_CREATED && (op->flags & CREATE_SEQUENTIAL),
     };
     g_array_append_val(a->changes, change);
 }
@@ -70,25 +69,21 @@ static void change_children(struct applier *a, struct entry *parent, int by)
     node->num_children += (uint32_t)by;
 }
 
-/* The path of a new node. A sequence number is the count of children ever created, which Stat does not have: it shows
- * that count plus the count of children ever deleted as cversion (DataNode.copyStat: 2 * created - present). */
-static char *new_path(const struct op *op, const struct entry *parent, uint32_t skipped)
-{
-    if (!(op->flags & CREATE_SEQUENTIAL))
-        return g_strdup(op->path);
-    uint32_t created = ((uint32_t)parent->node.stat.cversion + parent->node.num_children) / 2;
-    return g_strdup_printf("%s%010d", op->path, (int32_t)(created + skipped));
-}
-
-/* Finds the entry for a new node, and returns its path. A sequential node skips the numbers that were taken by hand.
- * ZooKeeper fails there instead, again and again, because a failed create does not advance the counter. */
+/* Finds the entry for a new node, and returns its path. A sequence number is the count of children ever created, which
+ * Stat does not have: it shows that count plus the count of children ever deleted as cversion (DataNode.copyStat).
+ * Unless the write is raw, it skips the numbers that were taken by hand. ZooKeeper fails there instead, again and
+ * again, because a failed create does not advance the counter. */
 static char *find_new_entry(
         struct applier *a, const struct op *op, const struct entry *parent, struct entry **ret, uint32_t *ret_skipped)
 {
-    for (*ret_skipped = 0;; ++*ret_skipped) {
-        char *path = new_path(op, parent, *ret_skipped);
+    bool is_sequential = op->flags & CREATE_SEQUENTIAL;
+    int64_t created = (int32_t)(((uint32_t)parent->node.stat.cversion + parent->node.num_children) / 2);
+    bool is_raised = is_sequential && g_strcmp0(op->path, a->env->raised_prefix) == 0;
+    for (int64_t n = is_raised ? MAX(created, a->env->lowest_number) : created;; n++) {
+        char *path = is_sequential ? g_strdup_printf("%s%010" G_GINT64_FORMAT, op->path, n) : g_strdup(op->path);
+        *ret_skipped = n < INT32_MAX / 2 ? (uint32_t)(n - created) : 0; /* The counter cannot hold a higher number. */
         a->failure = overlay_find(a->overlay, path, ret);
-        if (a->failure < 0 || !(*ret)->exists || !(op->flags & CREATE_SEQUENTIAL))
+        if (a->failure < 0 || !(*ret)->exists || !is_sequential || a->txn->is_raw || n == INT64_MAX)
             return path;
         g_free(path);
     }

@@ -28,6 +28,8 @@ struct apply_env {
     int64_t time_ms;
     bool (*session_open)(void *ctx, int64_t session);
     void *ctx;
+    const char *raised_prefix; /* NULL, or the sequential path whose numbers begin at `lowest_number` */
+    int64_t lowest_number;
 };
 
 /* Applies all of `txn` or nothing; fills in its results and those of its operations. If it changed anything it takes

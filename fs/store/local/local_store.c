@@ -72,7 +72,11 @@ static int apply_work(struct local_store *s, struct work *w, GArray *changes)
         w->txn = txn_new(TXN_INTERNAL);
         sessions_append_deletes(s->sessions, w->item->session, w->txn);
     }
-    struct apply_env env = {.time_ms = w->time_ms, .session_open = session_open, .ctx = s};
+    struct apply_env env = {.time_ms = w->time_ms,
+            .session_open = session_open,
+            .ctx = s,
+            .raised_prefix = s->base.raised_prefix,
+            .lowest_number = s->base.lowest_number};
     int err = apply_txn(s->applier, w->txn, &env, changes);
     w->end = changes->len;
     return err;
