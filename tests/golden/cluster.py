@@ -47,9 +47,9 @@ def data_file(node):
 
 
 class Cluster:
-    def __init__(self, program, scratch, conf, options):
+    def __init__(self, program, scratch, conf):
         self.program = program
-        self.options = ",".join(["raw", *options])
+        self.options = "raw"
         self.mountpoint = scratch / "mnt"
         self.state = self.mountpoint / ".state"
         self.directory = scratch / "cluster"
@@ -149,10 +149,10 @@ class Cluster:
 
 
 @contextlib.contextmanager
-def scratch_cluster(program, conf, options):
+def scratch_cluster(program, conf):
     """Yields a cluster that is ready to mount. Removes its process, mounts and files afterwards."""
     with tempfile.TemporaryDirectory(prefix="kafkafs-golden.") as scratch:
-        cluster = Cluster(program, Path(scratch).resolve(), conf, options)
+        cluster = Cluster(program, Path(scratch).resolve(), conf)
         cluster.mountpoint.mkdir()
         cluster.directory.mkdir()
         for broker in BROKERS:

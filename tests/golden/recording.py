@@ -21,7 +21,6 @@ class Stage:
 @dataclass
 class Scenario:
     conf: dict
-    options: list
     ignored_leader_epochs: list
     ignored_config_keys: list
     stages: list
@@ -85,7 +84,6 @@ def parse(document):
         ))
     return Scenario(
         conf=document["conf"],
-        options=document.get("options", []),
         ignored_leader_epochs=document.get("ignored_leader_epochs", []),
         ignored_config_keys=document.get("ignored_config_keys", []),
         stages=stages,

@@ -10,17 +10,15 @@ from cluster import ClusterError, scratch_cluster
 LOG_LINES = 60
 
 
-def replay(program, scenario, with_repairs=False):
-    """Returns a line for each problem. A cluster with repairs must do what Kafka did until it warns of a repair."""
+def replay(program, scenario):
+    """Returns a line for each problem."""
     problems = []
-    with scratch_cluster(program, scenario.conf, [] if with_repairs else scenario.options) as cluster:
+    with scratch_cluster(program, scenario.conf) as cluster:
         try:
             cluster.mount()
             for number, stage in enumerate(scenario.stages):
                 lines = list(steps.perform(cluster, stage))
                 cluster.settle()
-                if with_repairs and "-o norepair" in (cluster.state / "errors").read_text():
-                    break
                 lines.extend(compare.differences(cluster, scenario, stage))
                 problems.extend(f"stage {number}: {line}" for line in lines)
             cluster.unmount()

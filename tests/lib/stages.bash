@@ -373,8 +373,9 @@ stage_example() {
 # ---- recordings, earlier releases, benchmarks ------------------------------------------------------------------------
 
 stage_golden() {
-    can_mount golden "$(tests/golden/replay --list build/kafkafs | wc -l)" || return
+    can_mount golden $(($(tests/golden/replay --list build/kafkafs | wc -l) + 2)) || return
     in_memory tap golden tests/golden/replay build/kafkafs
+    in_memory tap way-out tests/golden/way_out build/kafkafs --seeds "$(scaled 40 2000)"
 }
 stage_compat() {
     SPEED=$DEFAULT_SPEED JOBS=$((JOBS * 2)) in_memory e2e compat "$ROOT/build/kafkafs" "$ROOT"/tests/compat/*.bats

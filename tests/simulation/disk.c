@@ -78,13 +78,13 @@ static bool of_another_topic(const struct log_entry *e, const struct log_task *t
     return t->topic->id[0] != '\0' && e->topic_id[0] != '\0' && strcmp(e->topic_id, t->topic->id) != 0;
 }
 
-static void create(struct machine *n, struct disk *d, const struct log_task *t, struct topic_history *of)
+static void create(struct machine *n, struct disk *d, struct log_task *t, struct topic_history *of)
 {
     struct sim *s = n->sim;
     struct log_entry *e = find_in(d, t->topic->name, t->partition, NULL);
     if (e != NULL && !e->torn && of_another_topic(e, t)) {
-        e->kind = LOG_STRAY;
-        e = NULL;
+        t->err = -EEXIST;
+        return;
     }
     if (e == NULL) {
         struct log_entry *elsewhere = disk_find(n, t->topic->name, t->partition, NULL);
@@ -117,7 +117,7 @@ static void delete(struct machine *n, struct disk *d, const struct log_task *t)
 static void do_task(
         struct machine *n, struct disk *d, enum disk_work work, struct log_task *t, struct topic_history *of)
 {
-    static const char *const words[] = {"makes", "deletes", "sets aside", "looks for"};
+    static const char *const words[] = {"makes", "deletes", "looks for"};
     sim_log(n->sim, "disk %zu of broker %d %s %s-%d of topic %s", (size_t)(d - n->disks), n->id, words[work],
             t->topic->name, t->partition, t->topic->id);
     if (d->refuses && work != DISK_CHECK && !n->sim->healing && sim_chance(n->sim, 150)) {
@@ -127,7 +127,6 @@ static void do_task(
         t->err = -EPERM;
         return;
     }
-    struct log_entry *e;
     switch (work) {
     case DISK_CREATE:
         create(n, d, t, of);
@@ -138,11 +137,6 @@ static void do_task(
     case DISK_CHECK:
         if (find_in(d, t->topic->name, t->partition, NULL) == NULL)
             t->err = -ENOENT;
-        break;
-    case DISK_STRAY:
-        e = find_in(d, t->topic->name, t->partition, NULL);
-        if (e != NULL)
-            e->kind = LOG_STRAY;
         break;
     }
 }
@@ -227,11 +221,11 @@ static void do_batch(struct machine *n, size_t dir, struct disk_job *job, guint 
     struct disk *d = &n->disks[dir];
     struct disk_batch *batch = job->batch;
     for (guint i = 0; i < MIN(batch->tasks->len, stop_before); i++) {
-        if (d->failed) {
+        struct log_task *t = &g_array_index(batch->tasks, struct log_task, i);
+        if (d->failed || (t->is_loaded && find_in(d, t->topic->name, t->partition, NULL) == NULL)) {
             fail_batch(batch, i);
             return;
         }
-        struct log_task *t = &g_array_index(batch->tasks, struct log_task, i);
         check_told(job, t);
         do_task(n, d, batch->work, t, job->of->pdata[i]);
         if (batch->work == DISK_DELETE && t->err == 0 && is_deletion(job, t))

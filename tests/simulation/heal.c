@@ -53,26 +53,11 @@ static void restart_where_needed(struct sim *s)
     }
 }
 
-/* The mark of a topic that was removed by hand waits for the next controller. */
-static bool any_mark_is_left_over(struct sim *s)
-{
-    g_autoptr(GPtrArray) marks = mirror_children(s->tree.mirror, "/admin/delete_topics");
-    for (guint i = 0; i < marks->len; i++) {
-        const struct topic_history *t = history_topic(s, marks->pdata[i]);
-        g_autofree char *path = g_strconcat("/admin/delete_topics/", marks->pdata[i], NULL);
-        struct zstat mark;
-        mirror_get(s->tree.mirror, path, NULL, &mark);
-        if (t != NULL && (t->exists ? t->after_hand && t->czxid > mark.mzxid : t->by_hand))
-            return true;
-    }
-    return false;
-}
-
 /* Failed single tasks and refused writes are retried when somebody asks for it. */
 static void ask_again(struct sim *s)
 {
     g_autoptr(GPtrArray) marks = mirror_children(s->tree.mirror, "/admin/delete_topics");
-    if (s->refused_writes > 0 || any_mark_is_left_over(s)) {
+    if (s->refused_writes > 0) {
         schedule_reelect(s);
         schedule_notify(s); /* where nobody could be elected any event will do */
     }
@@ -99,6 +84,6 @@ void heal(struct sim *s)
     run_until_quiet(s, "after healing");
     restart_where_needed(s); /* those that were stopping, or found out late */
     run_until_quiet(s, "after the last start");
-    if (!s->failed && (s->disk_errors > 0 || s->refused_writes > 0 || any_mark_is_left_over(s)))
+    if (!s->failed && (s->disk_errors > 0 || s->refused_writes > 0))
         ask_again(s);
 }

@@ -213,11 +213,8 @@ static void topic_change(struct sim *s, const char *name, const struct change *c
 
 /* ---- marks in /admin/delete_topics ---- */
 
-/* A mark that a controller has written is there again in the change in which a user removes it. */
 static void mark_change(struct sim *s, const char *name, const struct change *c)
 {
-    if (s->writer == WRITER_USER && c->type == NODE_DELETED && c->stat.version > 0)
-        return;
     struct topic_history *t = history_topic(s, name);
     bool there = t != NULL && t->exists;
     if (c->type == NODE_CREATED) {
@@ -227,7 +224,7 @@ static void mark_change(struct sim *s, const char *name, const struct change *c)
     } else if (c->type == NODE_DELETED) {
         g_hash_table_remove(s->history->marks, name);
         if (s->writer == WRITER_USER && there)
-            t->either = true;
+            t->either = t->unmarked = true;
         else
             g_ptr_array_add(s->history->marks_taken, g_strdup(name));
     }
@@ -360,8 +357,8 @@ static void state_change(struct sim *s, const char *name, int32_t partition, con
         if (p->has_state)
             check_step(s, t, partition, p, &l);
     }
-    if (t->halved && l.leader != LEADER_NONE && l.leader != p->leader && s->writer != WRITER_USER && !t->by_hand &&
-            !t->after_hand)
+    if (t->halved && !t->unmarked && l.leader != LEADER_NONE && l.leader != p->leader && s->writer != WRITER_USER &&
+            !t->by_hand && !t->after_hand)
         sim_fail(s, "%s-%d gets leader %d, and its deletion has removed replicas", t->name, partition, l.leader);
     p->has_state = true;
     p->leader = l.leader;

@@ -107,7 +107,6 @@ static void replace_topic(struct machine *n)
     struct sim *s = n->sim;
     if (sim_chance(s, 300))
         kill_broker(n);
-    s->edited = true;
     tree_delete_all(&s->tree, TOPIC_PATH);
     if (sim_chance(s, 500))
         start_broker(n);
@@ -146,6 +145,10 @@ void leftovers_run(struct sim *s)
             retention_ms = draw_config(s);
             replace_topic(n);
         }
+        for (int32_t id = 1; id <= s->profile.nodes; id++)
+            if (s->machines[id].process == NULL) /* It has halted at the deletion of a directory that was removed. */
+                start_broker(&s->machines[id]);
+        way_out(s);
         for (int32_t id = 1; id <= s->profile.nodes && !s->failed; id++)
             check_broker(&s->machines[id], retention_ms);
     }

@@ -3,7 +3,6 @@
 
 #include <stdio.h>
 #include <string.h>
-#include "controller/kafka/repairs.h"
 
 /* ---- random numbers: xoroshiro128+, the same on every machine ---- */
 
@@ -113,24 +112,11 @@ void sim_say(struct sim *s, const char *fmt, ...)
     va_end(args);
 }
 
-/* -o norepair leaves undone what these warnings report, so a cluster that nobody has edited must not need it. The
- * exception is a replica of an earlier topic of the same name. Without topic ids, only its leader epoch shows it. */
-static bool is_needless_repair(const struct sim *s, const char *warning)
-{
-    bool is_of_earlier_topic = strstr(warning, repair_warning(REPAIR_DIRECTORY)) ||
-                               (!s->profile.topic_ids && strstr(warning, repair_warning(REPAIR_LEADER_EPOCH)));
-    return !s->edited && strstr(warning, "-o norepair") && !is_of_earlier_topic;
-}
-
 void process_say(const struct process *p, const char *who, const char *path, int err, const char *fmt, va_list args)
 {
-    if ((!p->sim->verbose && !path) || p->state == PROCESS_DEAD || p->sim->failed)
+    if (!p->sim->verbose || p->state == PROCESS_DEAD || p->sim->failed)
         return;
     g_autofree char *text = g_strdup_vprintf(fmt, args);
-    if (path && is_needless_repair(p->sim, text))
-        sim_fail(p->sim, "nobody has edited the cluster, and the %s repairs %s: %s", who, path, text);
-    if (!p->sim->verbose)
-        return;
     if (path)
         sim_say(p->sim, "%s %d: %s: %s (%s)", who, p->machine->id, path, text, g_strerror(err));
     else

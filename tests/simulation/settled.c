@@ -106,8 +106,8 @@ static void check_requests_are_done(struct sim *s)
         struct bytes *data = NULL;
         GArray *entries = NULL;
         bool there = mirror_get(s->tree.mirror, files[i], &data, NULL) == ZOK;
-        /* What cannot be read stays, as in Kafka; what a hand has spoiled may never end. */
-        bool readable = there && !history_any_by_hand(s) && partition_list_decode(data, &entries, NULL);
+        /* What cannot be read stays, as in Kafka. */
+        bool readable = there && partition_list_decode(data, &entries, NULL);
         if (readable)
             g_array_unref(entries);
         if (readable)
@@ -207,8 +207,6 @@ static void check_assignment(struct sim *s, const struct topic_history *t, const
         struct expected e = {.topic = t->name, .partition = p->partition, .replicas = p->replicas};
         g_strlcpy(e.topic_id, a->topic_id, sizeof(e.topic_id));
         bool has_state = read_state(s, &e);
-        if (!has_state && t->by_hand) /* that a hand has removed comes back with the next controller */
-            continue;
         if (p->adding->n > 0 || p->removing->n > 0)
             sim_fail(s, "%s-%d is still being reassigned", t->name, p->partition);
         if (!has_state) {
@@ -225,7 +223,7 @@ static void check_topic(struct sim *s, const struct topic_history *t)
     g_autofree char *path = g_strconcat("/brokers/topics/", t->name, NULL);
     struct bytes *data = NULL;
     struct topic_assignment *a = NULL;
-    if (((t->asked && !t->either) || t->halved) && !t->by_hand && s->profile.delete_enabled)
+    if (((t->asked && !t->either) || (t->halved && !t->unmarked)) && !t->by_hand && s->profile.delete_enabled)
         sim_fail(s, "topic %s is not deleted", t->name);
     if (mirror_get(s->tree.mirror, path, &data, NULL) != ZOK || !topic_assignment_decode(data, &a, NULL)) {
         sim_fail(s, "topic %s cannot be read", t->name);
@@ -267,8 +265,6 @@ static void check_topics(struct sim *s)
     GPtrArray *all = history_topics(s);
     for (guint i = 0; i < all->len && !s->failed; i++) {
         const struct topic_history *t = all->pdata[i];
-        if (t->exists && t->after_hand)
-            continue;
         if (t->exists)
             check_topic(s, t);
         else if (history_topic(s, t->name) == t)

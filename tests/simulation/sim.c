@@ -68,6 +68,9 @@ bool sim_run(uint64_t seed, bool verbose, struct sim_result *ret)
         ;
     if (!s->failed)
         heal(s);
+    if (!s->failed && !way_out_is_needed(s)) /* Its election and restarts would hide a fault. */
+        settled_check(s);
+    way_out(s);
     if (!s->failed)
         settled_check(s);
     if (!s->failed && seed % 4 == 0)
@@ -93,6 +96,7 @@ static void add(struct sim_count *sum, const struct sim_count *c)
     sum->unclean += c->unclean;
     sum->reassignments += c->reassignments;
     sum->moved_logs += c->moved_logs;
+    sum->stuck += c->stuck;
 }
 
 static double seconds_since(const struct timespec *start)
@@ -107,9 +111,9 @@ static void print_sum(uint64_t seeds, uint64_t steps, const struct sim_count *c,
     printf("%" PRIu64 " seeds in %.1f s: %" PRIu64 " steps, %" PRIu64 " commits, %" PRIu64 " control requests, %" PRIu64
            " elections, %" PRIu64 " deaths, %" PRIu64 " pauses in the middle of a call, %" PRIu64
            " topics removed, %" PRIu64 " reassignments, %" PRIu64 " unclean elections, %" PRIu64
-           " directories removed\n",
+           " directories removed, %" PRIu64 " ways out\n",
             seeds, seconds, steps, c->commits, c->requests, c->elections, c->kills, c->pauses, c->deletions,
-            c->reassignments, c->unclean, c->moved_logs);
+            c->reassignments, c->unclean, c->moved_logs, c->stuck);
 }
 
 /* Does the seed do the same again? */
