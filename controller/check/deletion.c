@@ -63,7 +63,8 @@ static bool protect_partition(
     g_autoptr(BrokerIds) running = find_holders(l, p, state->isr, /* running= */ true);
     struct broker_ids *holders = stopped->n == 0 && s->is_hosted && is_queued ? running : stopped;
     /* Without a state, a new controller takes all running replicas for the ISR. */
-    bool is_whole = state->isr->n > 0, has_holder = state->isr->n == 0 && running->n > 0;
+    bool is_whole = state->isr->n > 0,
+         has_holder = state->isr->n == 0 && (running->n > 0 || stopped->n == p->replicas->n);
     for (uint32_t i = 0; i < state->isr->n; i++) {
         is_whole = is_whole && broker_ids_contain(holders, state->isr->id[i]);
         has_holder = has_holder || may_have_messages(l, state->isr->id[i], p->partition);

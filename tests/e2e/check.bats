@@ -117,7 +117,8 @@ repair_of() {
 commands_of() {
     local id=c1Xy7gWSTxKJ1mR0yv0q9Q
     local acl='{"version":1,"acls":[{"principal":"User:anna","permissionType":"Allow","operation":"Read","host":"*"}]}'
-    sed -E -e 's/^# (.*: )?((rm|rmdir|mkdir|echo|printf|sed|cat|vi|grep -r) |plan=)/\2/; /^#/d' \
+    sed -E -e 's/^# check again, and follow the steps.*/rm controller/' \
+        -e 's/^# (.*: )?((rm|rmdir|mkdir|echo|printf|sed|cat|vi|grep -r) |plan=)/\2/; /^#/d' \
         -e "s/^(TOPIC_)?ID=\$/&$id/; s/\"TOPIC_ID\"/\"$id\"/; s/(LEADER|EPOCH|BROKERS)=/&1/g" \
         -e 's/"NUMBER"/"0"/; s/policy=VALUE/policy=compact/; s/(threads.*)VALUE/\12/; s/NUMBER|VALUE/100000/' \
         -e "s/^vi /sed -i '1c $acl' /" <<<"$1"
@@ -136,7 +137,7 @@ try_repair() {
     [ -n "$commands" ] || return 0
     # Only a KRaft cluster has fenced brokers to unregister, so tests/live tries this repair.
     [ "$rule" != broker-fenced-unused ] || return 0
-    # This repair is an election, which a new mount has had already. norepair.bats tries it.
+    # This repair is an election, which a new mount has had already. by_hand.bats tries it.
     [ "$rule" != delete-state-missing ] || return 0
     [[ ! $repair =~ -o\ (raw|noguard) ]] || options+=,${BASH_REMATCH[1]}
     # Requests need a controller. Elsewhere it would repair the damage itself, or fail on it.

@@ -86,13 +86,12 @@ zk_source() {
     [[ $(cat "$M"/.state/held/*) == *"1050 messages"*billing* ]]
 }
 
-@test "groups come without members, also those without offsets" {
+@test "groups come with their members, also those without offsets" {
     znode consumers/billing/ids/one '{"version":1,"subscription":{"orders":1}}'
     znode consumers/idle/ids/two '{"version":1,"subscription":{"orders":1}}'
     clone
-    says "groups that had members, and have none in the clone: billing, idle"$'\n'
     mount_clone
-    is "$(cd "$M/.state/groups" && echo *) $(cat "$M"/.state/groups/*/members)" "billing idle "
+    is "$(cd "$M/.state/groups" && echo *) $(cut -d ' ' -f 1 "$M"/.state/groups/*/members | xargs)" "billing idle one two"
     is "$(cat "$M/.state/groups/billing/offsets")" "orders 0 100 500 400"
 }
 

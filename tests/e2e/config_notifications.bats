@@ -111,21 +111,16 @@ P
     [ -e "$N/config_change_12231" ]
 }
 
-@test "a chosen number that is too low is ignored, and both fixes in its warning work" {
-    local change='{"version":2,"entity_path":"topics/t"}' high prefix
+@test "a chosen number that is too low is ignored, and the fix in its warning works" {
+    local change='{"version":2,"entity_path":"topics/t"}' prefix
     stop_kafkafs
     start_kafkafs
-    put_line "$N/config_change_9999999999" "$change"
+    put_line "$N/config_change_12231" "$change"
     settle
     echo retention.ms=17 >"$M/config/topics/t"
     refused "$EINVAL" put_line "$N/config_change_500" "$change"
     is "$(effective 1 retention.ms)" 604800000
-    high=$(sed -n 's/.*broker 1: notification ignored, .*; remove \([^ ]*\), then mount again or restart the broker.*/\1/p' "$M/.state/errors")
-    prefix=$(sed -n 's/.*broker 1: notification ignored, .*; or write it to \([^ ]*\) without a number.*/\1/p' "$M/.state/errors")
-    rm "$M$high"
-    kill_broker 1
-    start_broker 1
-    is "$(effective 1 retention.ms) $(effective 2 retention.ms)" "17 604800000"
+    prefix=$(sed -n 's/.*broker 1: notification ignored, .*; write it to \([^ ]*\) without a number.*/\1/p' "$M/.state/errors")
     put_line "$M$prefix" "$change"
     settle
     is "$(effective 2 retention.ms)" 17

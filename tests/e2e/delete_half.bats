@@ -73,7 +73,7 @@ all() { for b in 1 2 3; do "$1" $b; done; }
     rm -r "$M/brokers/topics/t"
     settle
     reason "WARN /brokers/topics/t: only the topic's znode was removed: its logs (t-0, ...) remain in the log dirs"
-    reason 'mkdir admin/delete_topics/t'
+    reason 'sh .state/repair'
     is "$(replicas_on_disk t)" "1/t-0 2/t-0 2/t-1 3/t-1"
     # nothing is left of one without partitions, and the deletion of one that waits ends
     rmdir "$M/brokers/topics/empty"

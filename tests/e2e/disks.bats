@@ -120,7 +120,7 @@ broker 2 has a failed log dir: $D/2/b: is gone: No such file or directory (repli
     is "$(in_sync t 0)" 1,2
 }
 
-@test "a replica directory removed by hand is said, and made again at the next start" {
+@test "a replica directory removed by hand is made again at the next start, and its deletion stops the broker" {
     topic t '{"0":[2,1]}'
     settle
     rm -r "$D/2/t-0"
@@ -132,7 +132,8 @@ broker 2 has a failed log dir: $D/2/b: is gone: No such file or directory (repli
     is "$(in_sync t 0)" 1,2
     rm -r "$D/2/t-0"
     delete_topic t
-    settle
+    until_says dead broker_state 2
+    start_broker 2
     gone t
 }
 
@@ -169,31 +170,16 @@ broker 2 has a failed log dir: $D/2/b: is gone: No such file or directory (repli
     gone t
 }
 
-@test "a directory of another topic of that name is set aside, and never deleted" {
+@test "a directory of another topic of that name stays, and the broker does not serve it" {
     topic t '{"0":[2,1]}'
     settle
     stop_broker 2
     cp -r "$D/2/t-0" "$D/2/u-0"
     echo precious >"$D/2/u-0/precious"
     start_broker 2
-    is "$(broker_state 2)" running
-    topic u '{"0":[2]}'
+    topic u '{"0":[1,2]}'
     settle
-    is "$(leader u 0)" 2
-    [ ! -e "$D/2/u-0/precious" ]
-    is "$(cat "$D"/2/u-0.*-stray/precious)" precious
-    grep -q "$D/2/u-0: .*-stray" "$M/.state/errors"
-    delete_topic u
-    settle
-    is "$(cat "$D"/2/u-0.*-stray/precious)" precious
-    is "$(in_sync t 0)" 1,2
-    # exchanged under the running broker: said, too, when the deletion meets it
-    topic v '{"0":[2]}'
-    settle
-    cp "$D/2/t-0/partition.metadata" "$D/2/v-0/partition.metadata"
-    delete_topic v
-    settle
-    [ ! -e "$M/admin/delete_topics/v" ]
-    [ -d "$D"/2/v-0.*-stray ]
-    reason "$D/2/v-0: belonged to another topic of the same name; renamed with the suffix -stray"
+    is "$(broker_state 2) $(in_sync u 0) $(in_sync t 0)" 'running 1 1,2'
+    is "$(<"$D/2/u-0/precious")" precious
+    grep "^error log-dir-other-topic .*$D/2/u-0" "$M/.state/check"
 }

@@ -70,12 +70,13 @@ through_broker() {
     is "$(offsets)" 'g t 0 40,old t 0 5'
 }
 
-@test "offsets stay while the deletion waits for a broker, and go when a later mount finishes it" {
+@test "offsets go when a deletion begins, although it waits for a broker" {
     commit g 't 0 40'
     kill_broker 3
     delete_topic t
     settle
-    is "$(<consumers/g/offsets/t/0)" 40
+    [ -e brokers/topics/t ]
+    [ ! -e consumers/g/offsets/t ]
     restart
     [ ! -e brokers/topics/t ]
     is "$(ls consumers)" ''

@@ -1,4 +1,4 @@
-# What a half-done deletion leaves behind, and the repairs that are printed for it. tests/unit/check/test_leftovers.c has
+# What a half-done deletion leaves behind, and what is printed for it. tests/unit/check/test_leftovers.c has
 # the trees in which a directory must not be reported, and tests/live/leftovers.py a real Kafka.
 load ../lib/mount
 load ../lib/ensemble
@@ -21,10 +21,10 @@ remove_by_hand() {
 dirs_of() {
     grep "^note $1 " | grep -o "$D/[^ ]*" | sed "s|^$D/||" | sort | xargs
 }
-# Reads a report, and runs its commands, also those in comments.
-repair() {
-    bash -euc "$(sed -nE 's/^      (# (.*: )?)?(rm .*)/\3/p')"
-    settle
+# The brokers then no longer cache a removed topic.
+restart_brokers() {
+    local b
+    for b in 1 2 3; do kill_broker $b && start_broker $b; done
 }
 unmounted() {
     cd / || return
@@ -33,25 +33,7 @@ unmounted() {
 
 # ---- a hosted cluster ------------------------------------------------------------------------------------------------
 
-@test "the command in the warning after rm -r deletes all the rest, also after elections" {
-    kill_broker 2
-    start_broker 2
-    remove_by_hand t
-    # shellcheck disable=SC2016
-    eval "$(sed -n 's/.* WARN .*only the topic.s znode was removed.*`\(.*\)`$/\1/p' .state/errors)"
-    settle
-    gone t
-    grep '^nothing found' .state/check
-}
-
-@test "the warning for a large topic names the check instead" {
-    put_line brokers/topics/large '{"partitions":250,"replication_factor":1}'
-    settle
-    remove_by_hand large
-    reason 'cat .state/check'
-}
-
-@test ".state/check names the logs, the config and the caches, and its repairs remove them all" {
+@test ".state/check names the logs, the config and the caches, and the way out ends them all" {
     grep '^nothing found' .state/check
     remove_by_hand t
     mkdir "$D/1/old-0.0123456789abcdef0123456789abcdef-stray" "$D/1/going-0.0123456789abcdef0123456789abcdef-delete"
@@ -61,11 +43,9 @@ unmounted() {
     grep '^note topic-cache-leftover /brokers/topics/t: .* brokers 1,2,3 ' <<<"$report"
     grep '^note topic-config-orphan /config/topics/t: .* keeps the config' <<<"$report"
     run -1 grep -E '^ *rm -r|may (be newer|still be)' <<<"$report"
-    before=$(<.state/errors)
-    repair <<<"$report"
+    sh .state/repair
     gone t
     grep '^nothing found' .state/check
-    is "$(<.state/errors)" "$before"
     is "$(replicas_on_disk kept)" '1/kept-0 2/kept-0'
 }
 
@@ -73,7 +53,7 @@ unmounted() {
     kill_broker 2
     put_line admin/reassign_partitions '{"version":1,"partitions":[{"topic":"kept","partition":0,"replicas":[1,3]}]}'
     settle
-    grep '^not checked: .*log dirs of broker 2 (it is stopped)' .state/check
+    is "$(dirs_of log-dir-leftover <.state/check)" 2/kept-0
     start_broker 2
     is "$(dirs_of log-dir-leftover <.state/check)" 2/kept-0
     grep 'moved away$' .state/check
@@ -81,6 +61,7 @@ unmounted() {
 
 @test "the logs of a removed topic were not moved away, although a new topic has its name" {
     remove_by_hand t
+    rm controller
     topic t '{"0":[3],"1":[1]}'
     settle
     cat .state/check >"$W/mounted"
@@ -145,8 +126,7 @@ unmounted() {
 
 @test "on kafka://, the brokers report the logs, and the note says that the deletion may be in progress" {
     remove_by_hand t
-    rm controller
-    settle
+    restart_brokers
     run -0 "$KAFKAFS" --check "kafka://$(<.state/bootstrap)"
     is "$(grep 'deletion may still be in progress' <<<"$output" | dirs_of log-dir-leftover)" \
         '1/t-0 2/t-0 2/t-1 3/t-1'
@@ -196,8 +176,7 @@ unproven() {
 
 @test "--check does not name a deleted topic to a server that would create it" {
     remove_by_hand t
-    rm controller
-    settle
+    restart_brokers
     through_proxy
     touch "$P/create.Metadata"
     unproven 'this server creates' "$C"
@@ -219,7 +198,7 @@ in_ensemble() {
     kill_broker 3
     run -0 "$KAFKAFS" --check --fail-on= -b "$C/server-1.properties" "zk://$Z"
     is "$(dirs_of log-dir-leftover <<<"$output")" '1/kept-0 1/t-0 2/kept-0 2/t-0 2/t-1'
-    [[ $output == *'topic-cache-leftover /brokers/topics/t: '*' brokers 1,2 '*'# restart brokers 1,2'* ]]
+    [[ $output == *'topic-cache-leftover /brokers/topics/t: '*' brokers 1,2 '*'# stop broker 2 when '*'# start broker 2'* ]]
     [[ $output == *'not checked: '*'logs (no response: broker 3), metadata caches (no response: broker 3)'* ]]
 }
 
@@ -230,7 +209,7 @@ in_ensemble() {
     for name in kept t; do zk create "/brokers/topics/$name" "$(<"$M/brokers/topics/$name/.data")"; done
     zk create /config/topics/alone '{"version":1,"config":{}}'
     run -0 "$KAFKAFS" --check --fail-on= "zk://$Z"
-    [[ $output == *'not needed: rm -f config/topics/alone'*'# restart brokers 1,2,3'* ]]
+    [[ $output == *'not needed: rm -f config/topics/alone'*'# stop broker 3 when '* ]]
     is "$("$KAFKAFS" --cat "zk://$Z" .state/brokers/3/safe_to_stop)" 'no: alone-0 would have no leader'
     zk delete /config/topics/alone
     is "$("$KAFKAFS" --cat "zk://$Z" .state/brokers/3/safe_to_stop)" yes

@@ -16,8 +16,9 @@ create() {
 create_with_retention() {
     create "{\"partitions\":1,\"replication_factor\":3,\"config\":{\"retention.ms\":\"$1\"}}"
 }
+# Only a new controller forgets the partitions.
 remove_znode() {
-    rm -r "$M/brokers/topics/t"
+    rm -r "$M/brokers/topics/t" "$M/controller"
     settle
 }
 retentions() {

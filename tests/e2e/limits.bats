@@ -150,8 +150,8 @@ END
     umount "$M"
 }
 
-@test "S7: a directory with the name of a replica and another topic's id is no replica of it" {
-    start_kafkafs
+@test "S7: with -o adopt, a directory with the name of a replica and another topic's id is never deleted" {
+    start_kafkafs -o adopt
     topic t '{"0":[2,1]}'
     settle
     kill_broker 2

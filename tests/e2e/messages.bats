@@ -260,7 +260,7 @@ reassign() { # reassign T P REPLICAS
     messages {1,2}/t-0
     start_kafkafs -o adopt
     before=$(everything 1 2)
-    rm -r "$M/brokers/topics/t"
+    rm -r "$M/brokers/topics/t" "$M/controller"
     refused "$EINVAL" topic t '{"0":[1,2]}'
     [ ! -e "$M/brokers/topics/t/partitions/0/state" ]
     reason "log dirs already hold messages for a partition of this name"

@@ -270,7 +270,7 @@ random_cluster() {
     topic u '{"0":[1]}'
     rm -r brokers/topics/u
     rows 'warning metadata -'
-    rm -rf "$D/1/u-0" config/topics/u controller
+    sh .state/repair
     rows
     store_config topics/u retention.ms=1000
     rows 'warning metadata -'

@@ -104,7 +104,7 @@ put_state() {
         "{\"version\":1,\"leader\":$1,\"leader_epoch\":$2,\"controller_epoch\":1,\"isr\":[$3]}"
 }
 
-@test "a replica is added to a partition whose state was removed by hand: the next controller ends it" {
+@test "a replica is added to a partition whose state was removed by hand: the way out ends it" {
     topic t '{"0":[1]}'
     settle
     put_state 1 1 1
@@ -112,14 +112,12 @@ put_state() {
     rm "$M/brokers/topics/t/partitions/0/state"
     settle
     refused "$EINVAL" reassign "t 0 1,3"
-    grep -q 't/partitions/0/state: .*to recreate the missing state, elect a new controller' "$M/.state/errors"
+    grep -q 't/partitions/0/state: .*\.state/check' "$M/.state/errors"
     grep -q 't-0 was skipped: its partition state was removed' "$M/.state/errors"
     [ ! -e "$(R)" ]
     refused "$EINVAL" reassign "t 0 1,3"
     [ ! -e "$(R)" ]
-    # it has the same numbers as the one before, which broker 1 still has
-    rm "$M/controller"
-    settle
+    (cd "$M" && sh .state/repair)
     is "$(in_sync t 0)" 1,3
     [ ! -e "$(R)" ]
 }

@@ -35,7 +35,7 @@ move() { put_line "$(R)" "{\"version\":1,\"partitions\":[{\"topic\":\"$1\",\"par
     gone t
 }
 
-@test "the state is removed by hand while the topic is moved: the next controller ends the move, and then the topic" {
+@test "the state is removed by hand while the topic is moved: the way out ends the move, and then the topic" {
     topic t '{"0":[1,2]}'
     settle
     kill_broker 2
@@ -49,7 +49,7 @@ move() { put_line "$(R)" "{\"version\":1,\"partitions\":[{\"topic\":\"$1\",\"par
     delete_topic t
     settle
     [[ $(cat "$M/.state/topics/t/deletion") == "ineligible: "* ]]
-    start_broker 3
+    (cd "$M" && sh .state/repair)
     gone t
     [ ! -e "$(R)" ]
 }

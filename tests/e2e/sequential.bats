@@ -30,19 +30,24 @@ NOTE='{"version":2,"entity_path":"clients/c"}'
     set +C
 }
 
-@test "a number that was taken by hand is skipped, and no number is assigned twice" {
+@test "with -o raw, a creation fails if its number was taken by hand, as in ZooKeeper" {
     local prefix
-    stop_kafkafs
-    start_kafkafs -o raw
+    remount_with -o raw
     mkdir -p "$M/kafka-acl-changes"
     for prefix in "$M/config/changes/config_change_" "$M/kafka-acl-changes/acl_changes_"; do
-        put "${prefix}0000000002" "$NOTE"
-        put "${prefix}0000000003" "$NOTE"
+        put "${prefix}0000000001" "$NOTE"
+        refused "$EEXIST" put "$prefix" "$NOTE"
+        rm "${prefix}0000000001"
         put "$prefix" "$NOTE"
-        rm "$prefix"000000000{2,3,4}
-        put "$prefix" "$NOTE"
-        is "$(echo "$prefix"?*)" "${prefix}0000000005"
+        is "$(echo "$prefix"?*)" "${prefix}0000000001"
     done
+}
+
+@test "without -o raw, a new notification is numbered above one that was named by hand" {
+    local prefix=$M/config/changes/config_change_
+    put "${prefix}12231" "$NOTE"
+    put "$prefix" "$NOTE"
+    [ -e "${prefix}0000012232" ]
 }
 
 @test "the other sequential parents" {

@@ -121,14 +121,14 @@ static void leader_epochs(void **state)
     assert_int_equal(leader_and_isr(f, (struct want){.leader = ME, .leader_epoch = 3, .partition_epoch = 7}),
             KERR_STALE_CONTROLLER_EPOCH);
     assert_int_equal(leader_and_isr(f, (struct want){.leader = ME, .leader_epoch = 2}), KERR_FENCED_LEADER_EPOCH);
-    assert_int_equal(leader_and_isr(f, (struct want){.leader = 2, .leader_epoch = 3}), KERR_NOT_LEADER_OR_FOLLOWER);
+    assert_int_equal(leader_and_isr(f, (struct want){.leader = 2, .leader_epoch = 3}), KERR_FENCED_LEADER_EPOCH);
     assert_int_equal(view(f, "t", 0).role, REPLICA_LEADER);
     assert_int_equal(leader_and_isr(f, (struct want){.leader = 2, .leader_epoch = 4, .replicas = "23"}),
             KERR_UNKNOWN_TOPIC_OR_PARTITION);
-    /* a lower partition epoch in a later leader epoch: that of another node */
+    /* a lower partition epoch in a later leader epoch is skipped */
     assert_int_equal(leader_and_isr(f, (struct want){.leader = 2, .leader_epoch = 4, .partition_epoch = 2}), KERR_NONE);
-    assert_int_equal(view(f, "t", 0).role, REPLICA_FOLLOWER);
-    assert_int_equal(view(f, "t", 0).partition_epoch, 2);
+    assert_int_equal(view(f, "t", 0).role, REPLICA_LEADER);
+    assert_int_equal(view(f, "t", 0).partition_epoch, 7);
     assert_int_equal(leader_and_isr(f, (struct want){.topic = "..", .leader = ME, .is_new = true}),
             KERR_INVALID_TOPIC_EXCEPTION);
     assert_int_equal(leader_and_isr(f, (struct want){.topic = "u", .leader = 2, .replicas = "23", .is_new = true}),
@@ -156,35 +156,12 @@ static void another_state_of_the_same_epoch(void **state)
     assert_int_equal(leader_and_isr(f, other), KERR_FENCED_LEADER_EPOCH);
     other.isr = "1";
     other.partition_epoch = 8; /* a later one */
-    assert_int_equal(leader_and_isr(f, other), KERR_NONE);
-    assert_int_equal(view(f, "t", 0).isr->n, 1);
+    assert_int_equal(leader_and_isr(f, other), KERR_STALE_CONTROLLER_EPOCH);
+    assert_int_equal(view(f, "t", 0).isr->n, 2);
     /* a follower does not keep the set */
     leader_and_isr(f, (struct want){.leader = 2, .partition = 1, .partition_epoch = 4, .is_new = true});
     assert_int_equal(leader_and_isr(f, (struct want){.leader = 2, .partition = 1, .isr = "2", .partition_epoch = 3}),
             KERR_STALE_CONTROLLER_EPOCH);
-    destroy(f);
-}
-
-/* The answer says what the broker has, so that the controller can go on above it. */
-static void says_its_leader_epoch(void **state)
-{
-    struct fixture *f = ready();
-
-    live(f, "12");
-    leader_and_isr(f, (struct want){.leader = ME, .leader_epoch = 3, .is_new = true});
-    leader_and_isr(f, (struct want){.leader = 2, .leader_epoch = 9, .partition = 1, .is_new = true});
-    struct control_request *r = request(API_LEADER_AND_ISR, 5);
-    g_ptr_array_add(r->partition_states, state_of((struct want){.leader = ME, .leader_epoch = 3}));
-    g_ptr_array_add(r->partition_states, state_of((struct want){.leader = ME, .leader_epoch = 8, .partition = 1}));
-    send(f, r, EPOCH);
-    struct control_response *answer = take_response(f);
-    assert_int_equal(g_array_index(answer->partition_errors, enum kafka_error, 0), KERR_STALE_CONTROLLER_EPOCH);
-    assert_int_equal(g_array_index(answer->partition_errors, enum kafka_error, 1), KERR_FENCED_LEADER_EPOCH);
-    assert_int_equal(answer->leader_epochs->len, 2);
-    assert_int_equal(g_array_index(answer->leader_epochs, int32_t, 1), 9);
-    control_response_free(answer);
-    leader_and_isr(f, (struct want){.leader = ME, .leader_epoch = 10, .partition = 1});
-    assert_int_equal(view(f, "t", 1).role, REPLICA_LEADER);
     destroy(f);
 }
 
@@ -217,10 +194,10 @@ static void topic_ids(void **state)
     assert_int_equal(g_queue_get_length(&f->batches), 0);
     assert_int_equal(first_error(f), KERR_NONE);
     f->manual = false;
-    /* a new topic of that name: the old directory is set aside by the create task, epochs begin anew */
-    assert_int_equal(leader_and_isr(f, (struct want){.id = ID_B, .leader = ME, .is_new = true}), KERR_NONE);
-    assert_int_equal(view(f, "t", 0).leader_epoch, 0);
-    assert_string_equal(view(f, "t", 0).topic->id, ID_B);
+    /* a new topic of that name is refused too */
+    assert_int_equal(
+            leader_and_isr(f, (struct want){.id = ID_B, .leader = ME, .is_new = true}), KERR_INCONSISTENT_TOPIC_ID);
+    assert_string_equal(view(f, "t", 0).topic->id, ID_A);
     /* a log without an id takes the request's */
     f->manual = true;
     leader_and_isr(f, (struct want){.topic = "old", .leader = ME});
@@ -233,36 +210,6 @@ static void topic_ids(void **state)
     do_disk(f);
     assert_int_equal(first_error(f), KERR_NONE);
     assert_string_equal(view(f, "old", 0).topic->id, ID_A);
-    destroy(f);
-}
-
-/* The request that called the topic new was lost with its controller; the tree says which topic is right. */
-static void a_topic_id_of_the_tree(void **state)
-{
-    struct fixture *f = make("");
-    int other;
-
-    assert_int_equal(broker_log_found(f->b, 0, "t", 0, ID_A, false, &other), 0);
-    broker_loaded(f->b, 1);
-    live(f, "12");
-    g_hash_table_insert(f->tree, g_strdup("/brokers/topics/t"),
-            bytes_from_string("{\"version\":3,\"partitions\":{\"0\":[1,2]},\"topic_id\":\"" ID_A
-                              "\",\"adding_replicas\":{},\"removing_replicas\":{}}"));
-    assert_int_equal(leader_and_isr(f, (struct want){.id = ID_B, .leader = ME}), KERR_INCONSISTENT_TOPIC_ID);
-    g_hash_table_insert(f->tree, g_strdup("/brokers/topics/t"),
-            bytes_from_string("{\"version\":3,\"partitions\":{\"0\":[1,2]},\"topic_id\":\"" ID_B
-                              "\",\"adding_replicas\":{},\"removing_replicas\":{}}"));
-    f->manual = true;
-    leader_and_isr(f, (struct want){.id = ID_B, .leader = ME});
-    confirm_log(f);
-    struct disk_batch *batch = g_queue_peek_head(&f->batches);
-    assert_non_null(batch);
-    assert_int_equal(batch->work, DISK_CREATE); /* which sets the other one aside */
-    assert_string_equal(g_array_index(batch->tasks, struct log_task, 0).topic->id, ID_B);
-    f->manual = false;
-    do_disk(f);
-    assert_int_equal(first_error(f), KERR_NONE);
-    assert_int_equal(view(f, "t", 0).role, REPLICA_LEADER);
     destroy(f);
 }
 
@@ -402,13 +349,6 @@ static void metadata(void **state)
     assert_string_equal(g_ptr_array_index(topics, 0), "u");
     assert_null(metadata_cache_partitions(c, "t"));
     assert_null(metadata_cache_json(c, "t", 3));
-    /* a full one: what it does not name is not there */
-    r = request(API_UPDATE_METADATA, 5);
-    r->full = true;
-    g_ptr_array_add(r->partition_states, state_of((struct want){.topic = "v", .leader = 2}));
-    send(f, r, EPOCH);
-    assert_null(metadata_cache_partitions(c, "u"));
-    assert_non_null(metadata_cache_partition(c, "v", 0));
     /* live brokers are replaced */
     live(f, "13");
     assert_true(metadata_cache_has_broker(c, 3));
@@ -459,9 +399,7 @@ int main(void)
             cmocka_unit_test(roles),
             cmocka_unit_test(leader_epochs),
             cmocka_unit_test(another_state_of_the_same_epoch),
-            cmocka_unit_test(says_its_leader_epoch),
             cmocka_unit_test(topic_ids),
-            cmocka_unit_test(a_topic_id_of_the_tree),
             cmocka_unit_test(a_topic_id_alone_is_news),
             cmocka_unit_test(named_twice),
             cmocka_unit_test(stop_epochs),

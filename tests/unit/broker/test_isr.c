@@ -113,9 +113,9 @@ static void refused_proposals(void **state)
     static const struct {
         enum kafka_error error;
         bool again;
-    } cases[] = {{KERR_INVALID_UPDATE_VERSION, false}, {KERR_UNKNOWN_TOPIC_OR_PARTITION, false},
-            {KERR_UNKNOWN_TOPIC_ID, false}, {KERR_INVALID_REQUEST, false}, {KERR_INELIGIBLE_REPLICA, false},
-            {KERR_OPERATION_NOT_ATTEMPTED, false}, {KERR_NOT_CONTROLLER, true}, {KERR_UNKNOWN_SERVER_ERROR, true}};
+    } cases[] = {{KERR_UNKNOWN_TOPIC_OR_PARTITION, false}, {KERR_UNKNOWN_TOPIC_ID, false},
+            {KERR_INVALID_REQUEST, false}, {KERR_INELIGIBLE_REPLICA, false}, {KERR_OPERATION_NOT_ATTEMPTED, false},
+            {KERR_NOT_CONTROLLER, true}, {KERR_UNKNOWN_SERVER_ERROR, true}};
 
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
         struct fixture *f = leading("1");

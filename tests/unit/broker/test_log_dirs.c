@@ -259,24 +259,18 @@ static void a_torn_one_gives_way(void **state)
     assert_int_equal(broker_log_found(f->b, 1, "t", 1, ID_A, false, &other), 0);
     assert_int_equal(broker_log_found(f->b, 0, "t", 1, "", true, &other), 0);
     assert_int_equal(broker_log_found(f->b, 0, "t", 1, ID_A, false, &other), -EEXIST);
-    put_topic(f, "t", ID_B); /* and on top of it the topic is another one now */
     broker_loaded(f->b, 1);
-    assert_int_equal(g_queue_get_length(&f->batches), 2);
+    assert_int_equal(g_queue_get_length(&f->batches), 1);
     struct disk_batch *batch = g_queue_peek_head(&f->batches);
     assert_int_equal(batch->work, DISK_DELETE);
     assert_int_equal(batch->dir, 0);
     assert_int_equal(batch->tasks->len, 2);
-    batch = g_queue_pop_tail(&f->batches);
-    assert_int_equal(batch->work, DISK_STRAY);
-    finish_batch(f, batch);
     do_disk(f);
-    assert_int_equal(view(f, "t", 0).dir, -2);
-    live(f, "12");
-    assert_int_equal(leader_and_isr(f, (struct want){.id = ID_B, .leader = ME}), KERR_NONE);
+    assert_int_equal(view(f, "t", 0).dir, 1);
     destroy(f);
 }
 
-static void strays_are_set_aside_at_start(void **state)
+static void another_topics_log_stays_at_start(void **state)
 {
     struct fixture *f = make("");
     int other;
@@ -287,12 +281,10 @@ static void strays_are_set_aside_at_start(void **state)
     assert_int_equal(broker_log_found(f->b, 0, "other", 0, ID_A, false, &other), 0);
     assert_int_equal(broker_log_found(f->b, 0, "nowhere", 0, ID_A, false, &other), 0);
     broker_loaded(f->b, 1);
-    struct disk_batch *batch = g_queue_peek_head(&f->batches);
-    assert_int_equal(batch->work, DISK_STRAY);
-    assert_int_equal(batch->tasks->len, 1);
+    assert_true(g_queue_is_empty(&f->batches));
     send(f, request(API_UPDATE_METADATA, 5), EPOCH);
     assert_int_equal(whole_error(f), KERR_NONE);
-    assert_int_equal(view(f, "other", 0).dir, -2);
+    assert_int_equal(view(f, "other", 0).dir, 0);
     assert_int_equal(view(f, "same", 0).dir, 0);
     assert_int_equal(view(f, "nowhere", 0).dir, 0);
     assert_true(strstr(f->errors->str, "other-0") != NULL);
@@ -357,7 +349,7 @@ int main(void)
             cmocka_unit_test(dirs_are_filled_evenly),
             cmocka_unit_test(torn_ones_are_made_again),
             cmocka_unit_test(a_torn_one_gives_way),
-            cmocka_unit_test(strays_are_set_aside_at_start),
+            cmocka_unit_test(another_topics_log_stays_at_start),
             cmocka_unit_test(its_own_deletion_is_no_news),
             cmocka_unit_test(removed_by_hand),
     };

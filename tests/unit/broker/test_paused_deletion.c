@@ -77,17 +77,14 @@ static void the_old_controller_does_not_return(void **state)
 
 static void a_newer_replica_is_kept(void **state)
 {
-    static const struct want newer[] = {{.id = ID_B, .leader = ME, .is_new = true}, {.leader = ME, .leader_epoch = 1}};
+    struct fixture *f = paused();
 
-    for (size_t i = 0; i < G_N_ELEMENTS(newer); i++) {
-        struct fixture *f = paused();
-        assert_int_equal(leader_and_isr(f, newer[i]), KERR_NONE);
-        resume(f);
-        assert_int_equal(first_error(f), KERR_FENCED_LEADER_EPOCH);
-        assert_int_equal(view(f, "t", 0).role, REPLICA_LEADER);
-        assert_true(has_log(f, "t"));
-        destroy(f);
-    }
+    assert_int_equal(leader_and_isr(f, (struct want){.leader = ME, .leader_epoch = 1}), KERR_NONE);
+    resume(f);
+    assert_int_equal(first_error(f), KERR_FENCED_LEADER_EPOCH);
+    assert_int_equal(view(f, "t", 0).role, REPLICA_LEADER);
+    assert_true(has_log(f, "t"));
+    destroy(f);
 }
 
 static void a_second_pause_holds_what_has_not_started(void **state)

@@ -184,6 +184,11 @@ static void test_log_dirs(void **state)
 
     struct check_report *r = check_text(sound, brokers);
     expect(r, "cluster-id-other", true, "is not found");
+    expect(r, "topic-id-changed", false, "though the log dir belongs to another cluster");
+    check_report_free(r);
+
+    dir.cluster_id = NULL;
+    r = check_text(sound, brokers);
     expect(r, "topic-id-changed", true, "is not found");
     assert_non_null(strstr(find(r, "topic-id-changed")->cure, id));
     check_report_free(r);

@@ -23,6 +23,7 @@
     "/brokers/topics/t/partitions/0/state mzxid=" #zxid " data={\"controller_epoch\":0,\"leader\":" #leader            \
     ",\"version\":1,\"leader_epoch\":" #epoch ",\"isr\":" isr "}\n"
 #define STATE(leader, epoch, isr) STATE_AT(6, leader, epoch, isr)
+#define ADDING_4 TOPIC("[1,3,4]},\"adding_replicas\":{\"0\":[4]")
 #define HEALTHY TOPIC("[1,2]") STATE(1, 4, "[1,2]")
 
 enum role { ABSENT, UNKNOWN_ROLE, FOLLOWS, LEADS };
@@ -61,12 +62,13 @@ static struct survey *survey_of(const struct told told[2], bool is_cached)
         r->is_unknown = t->role == UNKNOWN_ROLE;
         r->leads = t->role == LEADS;
         r->leader_epoch = t->epoch;
+        r->topic_czxid = 5;
         g_strlcpy(r->topic_id, ID, sizeof r->topic_id);
     }
     return s;
 }
 
-/* Returns the finding of this rule with its repair, or "". */
+/* Returns the finding of this rule with its repair and the steps, or "". */
 static char *finding(const char *nodes, const struct survey *survey, const char *rule)
 {
     struct mirror *tree = load(nodes);
@@ -77,6 +79,8 @@ static char *finding(const char *nodes, const struct survey *survey, const char 
         if (strcmp(f->rule, rule) == 0)
             g_string_append_printf(text, "%s\n%s", f->words, f->cure);
     }
+    for (guint i = 0; text->len > 0 && i < r->sequence->len; i++)
+        g_string_append_printf(text, "> %s\n", (char *)r->sequence->pdata[i]);
     check_report_free(r);
     mirror_free(tree);
     return g_string_free(text, FALSE);
@@ -108,9 +112,10 @@ static void test_which_states_are_ignored(void **state)
             {"a leader behind its follower", HEALTHY, {{LEADS, 4}, {FOLLOWS, 5}}, "LEADER= EPOCH=\n"},
             {"a removed state", TOPIC("[1,2]"), {{FOLLOWS, 2}, {LEADS, 2}},
                     "\nmkdir -p brokers/topics/t/partitions/0\n"},
-            {"nobody leads", HEALTHY, {{FOLLOWS, 3}, {FOLLOWS, 3}}, "# only if broker 1 may lead"},
+            {"nobody leads", HEALTHY, {{FOLLOWS, 3}, {FOLLOWS, 3}},
+                    "> { echo 'this needs a person: repair state-ignored"},
             {"a stranger leads", TOPIC("[1]") STATE(1, 4, "[1]"), {{ABSENT, 0}, {LEADS, 4}},
-                    "broker 2 has all messages"},
+                    "\"partitions\":{\"0\":[1,2]}"},
     };
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
         g_autoptr(Survey) survey = survey_of(cases[i].told, true);
@@ -156,16 +161,21 @@ static void test_a_deletion_without_its_marker(void **state)
     survey_name_topic(survey, "t")->is_unknown = survey_name_topic(cached, "t")->is_unknown = true;
     expect("unknown", emptied, survey, rule, "\"leader\":-1,\"version\":1,\"leader_epoch\":5,\"isr\":[3]}' > brokers/");
     expect("cached", emptied, cached, rule, NULL);
-    expect("no replica was emptied", TOPIC("[3]") STATE(-1, 4, "[3]"), survey, rule, "-o raw:\nrm -f controller\n");
+    expect("no replica was emptied", TOPIC("[3]") STATE(-1, 4, "[3]"), survey, rule,
+            "outside its log dirs: LOG_DIR/t-0\n> rm -f controller\n> # start broker 3\n");
     expect("a replica that may have been emptied before it stopped", TOPIC("[3,4]") STATE(-1, 4, "[3]"), survey, rule,
-            "\n# only if broker 3 has no directory t-0: printf %s "
-            "'{\"controller_epoch\":0,\"leader\":-1,\"version\":1,\"leader_epoch\":5,\"isr\":[4]}' > brokers/");
+            "\"leader_epoch\":5,\"isr\":[3,4]}' > brokers/");
+    expect("a replica that a move was still adding", ADDING_4 STATE(-1, 4, "[1]"), survey, rule, "\"isr\":[3]}' > ");
+    expect("a new replica that was in sync", ADDING_4 STATE(-1, 4, "[4]"), survey, rule, "\"isr\":[3,4]}' > ");
+    expect("a node that stops elections", TOPIC("[1,3]") STATE(-1, 4, "[1]") "/brokers/ids/x data=1\n", survey, rule,
+            "start\n> { echo 'this needs a person: repair brokers-ids-not-number");
     expect("no advice to start the broker", TOPIC("[3]") STATE(-1, 4, "[3]"), survey, "topic-all-replicas-retired",
             NULL);
     survey_name_topic(survey, "t")->doubt = "this user lacks the Describe permission";
     expect("hidden", emptied, survey, rule, NULL);
     survey->is_hosted = true; /* The replica that still leads has more messages than the stopped one. */
-    expect("not begun", TOPIC("[1,3]") STATE(1, 4, "[1]"), survey, rule, "-o raw:\nrm -f controller\n");
+    g_hash_table_insert(survey->held, g_strdup("t"), GINT_TO_POINTER(HELD_QUEUED));
+    expect("not begun", TOPIC("[1,3]") STATE(1, 4, "[1]"), survey, rule, "start\n> rm -f controller\n");
 }
 
 static void test_a_marker_that_is_older_than_its_topic(void **state)

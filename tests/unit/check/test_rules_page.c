@@ -71,6 +71,7 @@ static void check_dump(char *dump, const GPtrArray *brokers)
     g_ptr_array_add(survey_add_broker(survey, 2)->cached_topics, g_strdup("good"));
     const struct undeleted_log undeleted = {1, "/d/t-0.0-delete", "I/O error"};
     g_array_append_val(survey->undeleted, undeleted);
+    g_hash_table_insert(survey->held, g_strdup("t"), GINT_TO_POINTER(HELD_NAME));
     survey->has_roles = true; /* It reaches the tables that compare them with the tree. */
     check_report_free(check_run(&(struct check_source){.tree = tree, .brokers = brokers, .survey = survey}));
     mirror_free(tree);
@@ -84,8 +85,10 @@ static void check_with_broker(void)
     char dump[] = "/\n", path[] = "/d", name[] = "t-0", topic[] = "t";
     g_autoptr(GArray) logs = g_array_new(FALSE, FALSE, sizeof(struct check_log));
     g_autoptr(GPtrArray) dirs = g_ptr_array_new(), brokers = g_ptr_array_new();
+    g_autoptr(GPtrArray) unknown = g_ptr_array_new();
+    g_ptr_array_add(unknown, name);
     struct check_log log = {.name = name, .topic = topic};
-    struct check_log_dir dir = {.path = path, .logs = logs};
+    struct check_log_dir dir = {.path = path, .logs = logs, .unknown_names = unknown};
     struct check_broker broker = {.log_dirs = dirs};
     assert_int_equal(broker_config_parse("server.properties", properties, strlen(properties), &broker.config, NULL), 0);
     g_array_append_val(logs, log);
@@ -109,6 +112,9 @@ static int collect_rules(void **state)
         check_dump(dump, NULL);
     }
     check_with_broker();
+    g_autofree char *sound = check_tree(NULL, false); /* A marker without another fault reaches one more table. */
+    g_autofree char *marked = g_strconcat(sound, "/admin/delete_topics/good\n", NULL);
+    check_dump(marked, NULL);
     g_ptr_array_sort(rules, compare_rules);
     return 0;
 }

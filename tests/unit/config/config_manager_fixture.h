@@ -65,7 +65,7 @@ static void delete_topic(struct fixture *f, const char *topic)
 
 static void notify(struct fixture *f, const char *entity)
 {
-    config_manager_change_created(f->m, fake_notify(f->tree, entity), /* sequential= */ true);
+    config_manager_change_created(f->m, fake_notify(f->tree, entity));
 }
 
 /* Writes the configuration of an entity, as fake_config() does, and tells of it. */

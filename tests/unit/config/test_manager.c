@@ -34,7 +34,7 @@ static void test_many_notifications(void **state)
         fake_config(f.tree, "topics/a", pair, NULL);
         g_ptr_array_add(names, g_strdup(fake_notify(f.tree, "topics/a")));
         for (guint i = 0; i < names->len; i++)
-            config_manager_change_created(f.m, names->pdata[i], /* sequential= */ true);
+            config_manager_change_created(f.m, names->pdata[i]);
         assert_topic(&f, "segment.bytes", bytes, DYNAMIC_TOPIC);
     }
     stop_manager(&f);
@@ -94,7 +94,7 @@ static void expect_the_change(void (*hear)(struct config_manager *m))
 
 static void from_the_feed(struct config_manager *m)
 {
-    config_manager_change_created(m, notification, /* sequential= */ true);
+    config_manager_change_created(m, notification);
 }
 
 static void by_its_first_replica(struct config_manager *m)

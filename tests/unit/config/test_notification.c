@@ -50,17 +50,17 @@ static void put(struct fixture *f, const char *name, const char *text)
 {
     g_autofree char *path = g_strconcat("/config/changes/", name, NULL);
     fake_put(f->tree, path, text);
-    notification_listener_created(f->l, name, /* sequential= */ false);
+    notification_listener_created(f->l, name);
 }
 
 static void note(struct fixture *f, const char *text)
 {
-    notification_listener_created(f->l, fake_note(f->tree, text), /* sequential= */ true);
+    notification_listener_created(f->l, fake_note(f->tree, text));
 }
 
 static void notify(struct fixture *f, const char *entity)
 {
-    notification_listener_created(f->l, fake_notify(f->tree, entity), /* sequential= */ true);
+    notification_listener_created(f->l, fake_notify(f->tree, entity));
 }
 
 static void assert_seen(struct fixture *f, const char *expected)
@@ -132,8 +132,7 @@ static void test_order_and_progress(void **state)
     put(f, "config_change_0000000010", "{\"version\":2,\"entity_path\":\"topics/late\"}");
     assert_seen(f, "");
     assert_int_equal(f->tree->errors->len, 1);
-    assert_true(
-            fake_said(f->tree->errors, "number 12 was already processed; remove /config/changes/config_change_012"));
+    assert_true(fake_said(f->tree->errors, "number 12 was already processed"));
     put(f, "config_change_0000000012", "{\"version\":2,\"entity_path\":\"topics/again\"}"); /* the same number */
     put(f, "config_change_0000000014", NULL); /* empty, and counted as done */
     put(f, "config_change_0000000013", "{\"version\":2,\"entity_path\":\"topics/late\"}");
@@ -148,12 +147,13 @@ static void test_sequential_after_higher_number(void **state)
     put(f, "config_change_12231", "{\"version\":2,\"entity_path\":\"topics/high\"}");
     notify(f, "topics/a");
     put(f, "config_change_500", "{\"version\":2,\"entity_path\":\"topics/low\"}");
-    assert_seen(f, "topics/high topics/a");
+    assert_seen(f, "topics/high");
+    assert_int_equal(notification_listener_last(f->l), 12231);
     assert_true(fake_said(f->tree->errors, "number 12231 was already processed"));
     put(f, "config_change_0500", "{\"version\":2,\"entity_path\":\"topics/low\"}");
     fake_clear(f->tree);
     start(f); /* It finds the number 500 twice, but reads all configs anyway. */
-    notify(f, "topics/b");
+    put(f, "config_change_12232", "{\"version\":2,\"entity_path\":\"topics/b\"}");
     assert_seen(f, "topics/b");
     assert_int_equal(f->tree->errors->len, 0);
 }
@@ -165,12 +165,12 @@ static void test_feed_and_tree(void **state)
     const char *gone = fake_notify(f->tree, "topics/gone");
     g_autofree char *path = g_strconcat("/config/changes/", gone, NULL);
     fake_delete(f->tree, path);
-    notification_listener_created(f->l, gone, /* sequential= */ true);
+    notification_listener_created(f->l, gone);
     notify(f, "topics/b");
     assert_seen(f, "topics/a topics/b");
     g_autofree char *early = g_strdup(fake_notify(f->tree, "topics/c"));
     start(f); /* it reads all entities, and the feed comes later */
-    notification_listener_created(f->l, early, /* sequential= */ true);
+    notification_listener_created(f->l, early);
     assert_seen(f, "");
     assert_int_equal(f->tree->errors->len, 0);
 }

@@ -124,7 +124,7 @@ static void notify(struct world *w)
         struct broker *b = &w->brokers[i];
         if (!b->m)
             continue;
-        config_manager_change_created(b->m, name, /* sequential= */ true);
+        config_manager_change_created(b->m, name);
         tell(w, b, i + 1, e);
     }
 }

@@ -87,18 +87,11 @@ static void epoch_set_back(void **state)
     world_kill_all(w);
     world_set(w, "/controller_epoch", "2");
     world_start_all(w);
-    expect_data(w, "/controller_epoch", "^7$");
+    expect_data(w, "/controller_epoch", "^3$");
     world_kill(w, 2);
-    expect_state(w, "b", 0, "leader 3 epoch 1 isr 3");
-    /* a state that came from elsewhere */
-    world_set(w, STATE_OF_A0, "{\"controller_epoch\":30,\"leader\":1,\"version\":1,\"leader_epoch\":5,\"isr\":[1]}");
-    expect_data(w, "/controller_epoch", "^31$");
+    expect_said(w->error_log, "controller_epoch 6 is above the current controller's epoch 3");
+    expect_state(w, "b", 0, "leader 2 epoch 0 isr 2,3"); /* It concerns only that partition. */
     world_start(w, 2);
-    expect_data(w, STATE_OF_A0, "\"leader\":1,.*\"isr\":\\[1,2\\]");
-    /* and one that is nothing but damage: it stands alone */
-    world_set(w, STATE_OF_A0,
-            "{\"controller_epoch\":2147483647,\"leader\":1,\"version\":1,\"leader_epoch\":5,\"isr\":[1]}");
-    expect_data(w, "/controller_epoch", "^31$");
     world_topic(w, "c", "{\"0\":[2]}");
     expect_state(w, "c", 0, "leader 2 epoch 0 isr 2");
     /* no epoch is left above this one: nobody is the controller, until it is put right */
@@ -129,8 +122,6 @@ static void a_resignation_has_a_reason(void **state)
     world_delete(w, "/controller_epoch");
     world_topic(w, "c", "{\"0\":[2]}");
     expect_resignation(w, "its write was fenced, because /controller_epoch was removed");
-    world_set(w, STATE_OF_A0, "{\"controller_epoch\":70,\"leader\":1,\"version\":1,\"leader_epoch\":5,\"isr\":[1]}");
-    expect_resignation(w, "a partition's state has the later controller epoch 70");
     world_arm(w, FAULT_FAIL, 1, ZCONNECTIONLOSS);
     world_topic(w, "d", "{\"0\":[2]}");
     expect_resignation(w, "the outcome of one of its writes is unknown");

@@ -144,6 +144,8 @@ static void mark_taken_back(void **state)
     assert_int_equal(mirror_get(w->tree.mirror, "/admin/delete_topics/b", NULL, &stat), ZOK);
     assert_int_equal(stat.version, 0);
     world_delete(w, "/admin/delete_topics/b");
+    expect_said(w->error_log, "the deletion stays queued without its marker");
+    world_delete(w, "/controller");
     expect_asked(w, "/.state/topics/b/deletion", "none\n");
     assert_true(g_hash_table_contains(w->broker[2].metadata, "b-0"));
 }
@@ -388,6 +390,8 @@ static void only_a_new_mark_deletes_a_later_topic(void **state)
         world_settle(w);
         world_start(w, 3);
         if (marks_again) {
+            expect_said(w->event_log, "an earlier topic of this name was stuck");
+            world_delete(w, "/controller");
             assert_false(world_exists(w, "/brokers/topics/a"));
         } else {
             expect_new_topic(w);

@@ -170,7 +170,6 @@ static void strangers_stay(void **state)
     full(w, 2, true, "a-0");
     full(w, 3, true, "a-0");
     world_set(w, STATE_OF_A0, "{\"controller_epoch\":1,\"leader\":3,\"version\":1,\"leader_epoch\":4,\"isr\":[3,1]}");
-    expect_said(w->error_log, "broker 3 was added to the ISR by hand");
     next_controller(w);
     expect_state(w, "a", 0, "leader 3 epoch 4 isr 3,1");
 }
@@ -179,6 +178,7 @@ static void elections_on_request(void **state)
 {
     g_autoptr(world) w = world_with("a", "{\"0\":[1,2]}");
     world_set(w, STATE_OF_A0, "{\"controller_epoch\":1,\"leader\":2,\"version\":1,\"leader_epoch\":1,\"isr\":[1,2]}");
+    next_controller(w);
     full(w, 1, true, "a-0");
     full(w, 2, true, "a-0");
     world_fire_timer(w);

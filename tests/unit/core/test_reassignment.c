@@ -153,6 +153,8 @@ static void topic_gone_while_reassigned(void **state)
     world_topic(w, "b", "{\"0\":[1]}");
     world_reassign(w, "a 0 9; b 0 8");
     world_delete_tree(w, "/brokers/topics/a");
+    expect_data(w, REASSIGN, "\"topic\":\"a\"");
+    world_delete(w, "/controller");
     expect_data(w, REASSIGN, "\\[\\{\"topic\":\"b\",\"partition\":0,\"replicas\":\\[8\\]\\}\\]");
 }
 

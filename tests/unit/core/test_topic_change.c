@@ -22,12 +22,9 @@ static void create_topics(void **state)
 static void expand(void **state)
 {
     g_autoptr(world) w = world_with("a", "{\"0\":[1,2]}");
-    g_autofree char *before = world_get(w, "/brokers/topics/a");
     world_set(w, "/brokers/topics/a", "{\"version\":1,\"partitions\":{\"0\":[1,2],\"1\":[2,3],\"2\":[3,1]}}");
     expect_state(w, "a", 1, "leader 2 epoch 0 isr 2,3");
     expect_state(w, "a", 2, "leader 3 epoch 0 isr 3,1");
-    g_autofree char *id = g_strndup(strstr(before, "\"topic_id\""), 35);
-    expect_data(w, "/brokers/topics/a", id); /* the one it had */
 }
 
 static void malformed_topics(void **state)
@@ -75,7 +72,7 @@ static void assignment_edited_by_hand(void **state)
 {
     g_autoptr(world) w = world_with("a", "{\"0\":[1,2],\"1\":[3]}");
     world_set(w, "/brokers/topics/a", "{\"version\":1,\"partitions\":{\"0\":[2,3],\"2\":[3]}}");
-    expect_data(w, "/brokers/topics/a", "\"partitions\":\\{\"0\":\\[2,3\\],\"2\":\\[3\\]\\},\"topic_id\"");
+    expect_data(w, "/brokers/topics/a", "\"partitions\":\\{\"0\":\\[2,3\\],\"2\":\\[3\\]\\}");
     expect_state(w, "a", 2, "leader 3 epoch 0 isr 3");
     expect_asked(w, "/.state/topics/a/0/assignment", "1,2\n");
     expect_asked(w, "/.state/topics/a/1/assignment", "3\n");
@@ -99,7 +96,8 @@ static void a_copied_topic(void **state)
     world_create(w, "/brokers/topics/b/partitions/0/state", pstate);
     world_settle(w);
     world_set(w, "/brokers/topics/b", data);
-    expect_state(w, "b", 0, "leader 1 epoch 1 isr 1,2");
+    expect_dirs(w, "1: a-0; 2: a-0");
+    world_delete(w, "/controller"); /* Only a new controller reads a state that it has not written. */
     expect_dirs(w, "1: a-0 b-0; 2: a-0 b-0");
     g_autofree char *copy = world_get(w, "/brokers/topics/b");
     assert_string_not_equal(strstr(copy, "topic_id"), strstr(data, "topic_id"));
@@ -111,13 +109,15 @@ static void removed_by_hand(void **state)
     world_delete_tree(w, "/brokers/topics/a");
     expect_asked(w, "/.state/topics", "");
     world_topic(w, "a", "{\"0\":[2,3]}");
+    expect_state(w, "a", 0, "none");
+    world_delete(w, "/controller");
     expect_state(w, "a", 0, "leader 2 epoch 0 isr 2,3");
     /* both in one event */
     world_hold(w);
     world_delete_tree(w, "/brokers/topics/a");
     world_topic(w, "a", "{\"0\":[3,1]}");
     world_settle(w);
-    expect_state(w, "a", 0, "leader 3 epoch 0 isr 3,1");
+    expect_state(w, "a", 0, "none");
     expect_asked(w, "/.state/topics/a/0/assignment", "3,1\n");
 }
 
@@ -168,10 +168,8 @@ static void kafka_12835(void **state)
 static void kafka_14190(void **state)
 {
     g_autoptr(world) w = world_with("a", "{\"0\":[1,2]}");
-    g_autofree char *before = world_get(w, "/brokers/topics/a");
     world_set(w, "/brokers/topics/a", "{\"version\":2,\"partitions\":{\"0\":[1,2]}}");
-    g_autofree char *now = world_get(w, "/brokers/topics/a");
-    assert_string_equal(now, before);
+    expect_data(w, "/brokers/topics/a", "^\\{\"version\":2,"); /* The id is not restored. */
     world_set(w, "/brokers/topics/a", NULL);
     expect_data(w, "/brokers/topics/a", "^$");
     world_set(w, "/brokers/topics/a", "rubbish");

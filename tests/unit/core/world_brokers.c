@@ -25,17 +25,7 @@ static char *replica_name(const struct topic_ref *topic, int32_t partition)
     return g_strdup_printf("%s-%d", topic->name, partition);
 }
 
-/* Of the same leader and epoch. */
-static bool is_other_state(const struct scripted_broker *b, const struct hosted *h, const struct partition_state *s)
-{
-    return s->leader == b->id &&
-           (s->partition_epoch < h->partition_epoch ||
-                   (s->partition_epoch == h->partition_epoch &&
-                           (!broker_ids_equal(s->isr, h->isr) || !broker_ids_equal(s->replicas, h->replicas))));
-}
-
-/* `*ret_held`: the epoch that it has, if it refuses for that */
-static enum kafka_error lead_or_follow(struct scripted_broker *b, const struct partition_state *s, int32_t *ret_held)
+static enum kafka_error lead_or_follow(struct scripted_broker *b, const struct partition_state *s)
 {
     char *name = replica_name(s->topic, s->partition);
     if (g_hash_table_contains(b->broken, name)) {
@@ -44,12 +34,8 @@ static enum kafka_error lead_or_follow(struct scripted_broker *b, const struct p
     }
     struct hosted *h = g_hash_table_lookup(b->replicas, name);
     if (h && strcmp(h->topic_id, s->topic->id) == 0 && !h->stopped && s->leader_epoch <= h->leader_epoch) {
-        *ret_held = h->leader_epoch;
         g_free(name);
-        return s->leader_epoch < h->leader_epoch ? KERR_FENCED_LEADER_EPOCH
-               : s->leader != h->leader          ? KERR_NOT_LEADER_OR_FOLLOWER
-               : is_other_state(b, h, s)         ? KERR_FENCED_LEADER_EPOCH
-                                                 : KERR_STALE_CONTROLLER_EPOCH;
+        return KERR_STALE_CONTROLLER_EPOCH;
     }
     h = g_new0(struct hosted, 1);
     *h = (struct hosted){.leader = s->leader,
@@ -101,20 +87,13 @@ void broker_handle(struct world *w, struct sent *sent)
         return;
     }
     struct control_response *response = control_response_new(KERR_NONE);
-    if (r->full) {
-        g_hash_table_remove_all(b->metadata);
-    }
     g_array_set_size(response->partition_errors, r->api == API_LEADER_AND_ISR ? r->partition_states->len : 0);
     for (guint i = 0; i < r->partition_states->len; i++) {
         if (r->api == API_UPDATE_METADATA) {
             update_metadata(b, r->partition_states->pdata[i]);
         } else {
-            int32_t held;
-            enum kafka_error e = lead_or_follow(b, r->partition_states->pdata[i], &held);
-            g_array_index(response->partition_errors, enum kafka_error, i) = e;
-            if (e == KERR_FENCED_LEADER_EPOCH || e == KERR_NOT_LEADER_OR_FOLLOWER) {
-                control_response_fence(response, i, e, held);
-            }
+            g_array_index(response->partition_errors, enum kafka_error, i) =
+                    lead_or_follow(b, r->partition_states->pdata[i]);
         }
     }
     for (guint i = 0; i < r->stop_states->len; i++) {

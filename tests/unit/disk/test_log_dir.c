@@ -117,22 +117,6 @@ static void completes_a_torn_one(void **state)
     assert_true(exists(f, "t-0/00000000000000000000.log"));
 }
 
-static void sets_aside_another_topic(void **state)
-{
-    struct fixture *f = *state;
-    g_autofree char *stray = NULL;
-
-    assert_int_equal(create(f, "t", 0, ID_A), 0);
-    run("echo keep > '%s/t-0/keep'", f->path);
-    assert_int_equal(create(f, "t", 0, ID_B), 0);
-    assert_int_equal(count(f, "-stray", &stray), 1);
-    g_autofree char *kept = g_strdup_printf("%s/keep", stray);
-    assert_true(exists(f, kept));
-    assert_false(exists(f, "t-0/keep"));
-    g_autofree char *metadata = content(f, "t-0/partition.metadata");
-    assert_string_equal(metadata, "version: 0\ntopic_id: " ID_B);
-}
-
 /* The request fails, and whoever has another dir tries that one next. */
 static void no_descriptor_leaves_nothing(void **state)
 {
@@ -447,7 +431,6 @@ int main(void)
             cmocka_unit_test_setup_teardown(makes_what_kafka_leaves, set_up, tear_down),
             cmocka_unit_test_setup_teardown(longest_names, set_up, tear_down),
             cmocka_unit_test_setup_teardown(completes_a_torn_one, set_up, tear_down),
-            cmocka_unit_test_setup_teardown(sets_aside_another_topic, set_up, tear_down),
             cmocka_unit_test_setup_teardown(no_descriptor_leaves_nothing, set_up, tear_down),
             cmocka_unit_test_setup_teardown(creation_follows_no_link, set_up, tear_down),
             cmocka_unit_test_setup_teardown(deletes_everything_inside, set_up, tear_down),

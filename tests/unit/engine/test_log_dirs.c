@@ -193,7 +193,8 @@ static void removed_by_hand(void **state)
     assert_null(strstr(errors, "/2/t-1"));
     delete_topic(f, "t");
     settle(f);
-    assert_false(mirror_exists(f->mirror, "/brokers/topics/t"));
+    assert_false(mirror_exists(f->mirror, "/brokers/ids/2"));
+    assert_true(mirror_exists(f->mirror, "/brokers/topics/t"));
     destroy(f);
 }
 

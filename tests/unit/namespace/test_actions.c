@@ -20,13 +20,9 @@ static void test_markers(void **state)
     EXPECT_ALL(table, false);
     static const struct expectation both[] = {
             {.type = REQ_SET, "/admin/delete_topics/dying", "text", "nothing"},
-            {.type = REQ_UNLINK, "/admin/delete_topics/dying", NULL, "delete /admin/delete_topics/dying@0 (again)"},
-            {.type = REQ_RMDIR,
-                    "/admin/delete_topics/begun",
-                    NULL,
-                    "delete /admin/delete_topics/begun@1; create /admin/delete_topics/begun null; "
-                    "set /admin/delete_topics/begun@0 null (again)"},
-            {.type = REQ_RMDIR, "/admin/delete_topics/left", NULL, "delete /admin/delete_topics/left@1 (again)"},
+            {.type = REQ_UNLINK, "/admin/delete_topics/dying", NULL, "delete /admin/delete_topics/dying"},
+            {.type = REQ_RMDIR, "/admin/delete_topics/begun", NULL, "delete /admin/delete_topics/begun..."},
+            {.type = REQ_RMDIR, "/admin/delete_topics/left", NULL, "delete /admin/delete_topics/left"},
             {.type = REQ_RENAME, "/admin/delete_topics/begun", NULL, "EBUSY: ...", "/notes/b"},
             {.type = REQ_RENAME, "/notes/file", NULL, "EEXIST: ...", "/admin/delete_topics/dying", true},
     };
@@ -165,7 +161,7 @@ static void test_may_write(void **state)
             {T "full", false, 0},
             {T "t", true, 0},
             {T "a b", true, EINVAL},
-            {T "full/partitions/1/state", true, EPERM},
+            {T "full/partitions/1/state", true, 0},
             {T "full/partitions/0/state", false, 0},
             {"/config/topics/a b", true, EINVAL},
             {"/config/changes/config_change_", true, 0},
@@ -273,11 +269,7 @@ static void test_renames(void **state)
                     NULL,
                     "EINVAL: line 1: \"text\" is neither JSON nor key=value",
                     "/config/topics/j"},
-            {.type = REQ_RENAME,
-                    "/notes/file",
-                    NULL,
-                    "EPERM: only the controller can create...",
-                    T "empty/partitions/0/state"},
+            {.type = REQ_RENAME, "/notes/file", NULL, "EINVAL: ...", T "empty/partitions/0/state"},
             /* an editor's private file */
             {.type = REQ_RENAME,
                     NULL,
@@ -318,7 +310,7 @@ static void test_copied_values(void **state)
             {.type = REQ_SET, T "full/partitions/0/state", led, "set " T "full/partitions/0/state ..."},
             {.type = REQ_CREATE, T "full/partitions/1/state", led, begun, .copy = true},
             {.type = REQ_RENAME, NULL, led, begun, T "full/partitions/1/state", .copy = true},
-            {.type = REQ_CREATE, T "full/partitions/1/state", led, "EPERM: only the controller can create..."},
+            {.type = REQ_CREATE, T "full/partitions/1/state", led, "create " T "full/partitions/1/state ..."},
             {.type = REQ_CREATE, T "full/partitions/1/state", "{}", "EINVAL: ...", .copy = true},
             {.type = REQ_SET, "/controller_epoch", "1\n", "nothing", .copy = true},
             {.type = REQ_SET,

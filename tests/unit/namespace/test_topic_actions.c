@@ -42,7 +42,7 @@ static void test_topics(void **state)
             {.type = REQ_RMDIR, T "full", NULL, "delete " T "full"},
             {.type = REQ_SET, T "full", NULL, "set " T "full null"},
             {.type = REQ_CREATE, T "full/partitions", "", "EISDIR: ..."},
-            {.type = REQ_CREATE, T "full/partitions/0/state", STATE_VALUE, "EPERM: only the controller can create..."},
+            {.type = REQ_MKDIR, T "full/partitions/1/state", NULL, "EPERM: a partition's state is a file"},
             {.type = REQ_SET,
                     T "full/partitions/0/state",
                     STATE_VALUE "\n",
@@ -153,7 +153,7 @@ static void test_partitions(void **state)
                     "set " T "full@4 {\"version\":3,\"partitions\":{\"0\":[1,2],\"1\":[2,3]},\"adding_replicas\":{},"
                     "\"removing_replicas\":{},\"topic_id\":\"" ID_A "\",\"mine\":7}; create " T
                     "full/partitions/1 null (again)"},
-            {.type = REQ_MKDIR, T "full/partitions/0", NULL, "EEXIST: topic full already has partition 0"},
+            {.type = REQ_MKDIR, T "full/partitions/0", NULL, "create " T "full/partitions/0 null"},
             {.type = REQ_MKDIR,
                     T "full/partitions/2",
                     NULL,

@@ -1,0 +1,354 @@
+#!/usr/bin/env bats
+# .state/repair, and the sequence that ends the report of the check. tests/golden/way_out tries random sequences, and
+# tests/live/rescues.py runs the same steps on Kafka.
+load ../lib/mount
+load ../lib/stuck
+
+setup() {
+    new_cluster
+}
+
+plan() {
+    put "$M/admin/reassign_partitions" "{\"version\":1,\"partitions\":[{\"topic\":\"$1\",\"partition\":0,\"replicas\":[$2]}]}"
+    settle
+}
+
+# unmarked TOPIC PARTITIONS: the topic's deletion waits for broker 3, and has lost its marker.
+unmarked() {
+    stuck "$@"
+    rmdir "$M/admin/delete_topics/$1"
+    settle
+}
+
+# removed TOPIC PARTITIONS: the topic's znodes were removed by hand.
+removed() {
+    topic "$@"
+    settle
+    rm -r "$M/brokers/topics/$1"
+    settle
+}
+
+# is_usable TOPIC: a new topic of this name gets all its replicas, and can be deleted.
+is_usable() {
+    topic "$1" '{"0":[1,2,3]}'
+    settle
+    is "$(in_sync "$1" 0) $(replicas_on_disk "$1")" "1,2,3 1/$1-0 2/$1-0 3/$1-0"
+    delete_topic "$1"
+    settle
+    gone "$1"
+}
+
+# leaders TOPIC PARTITION: every broker that has led the partition since the last line of the events that is saved.
+remember_events() {
+    SEEN=$(wc -l <"$M/.state/events")
+}
+leaders() {
+    sed -n "1,${SEEN}d; s/.* partition $1-$2 leader \([0-9][0-9]*\) .*/\1/p" "$M/.state/events" | sort -u | xargs
+}
+
+# needs_person TEXT: the script fails with status 1, and names the cause.
+needs_person() {
+    run -1 way_out
+    [[ $output == *'this needs a person: '*"$1"* ]] || fail "$output"
+}
+
+@test "if nothing is stuck, the script does nothing, also while a broker is down" {
+    start_kafkafs
+    topic a '{"0":[1,3]}'
+    kill_broker 3
+    unchanged way_out
+    [ ! -e "$C/set-aside" ]
+}
+
+# ---- rescues ----
+
+@test "one run rescues two topics, finishes a third deletion, and says that the offsets are gone" {
+    start_kafkafs
+    topic other '{"0":[2,3]}'
+    topic b '{"0":[2,3]}'
+    unmarked a '{"0":[3],"1":[1,3],"2":[3,2]}'
+    delete_topic other
+    delete_topic b
+    rmdir "$M/admin/delete_topics/b"
+    echo precious >"$D/3/a-1/precious"
+    is "$(grep -c 'rm -f controller' "$M/.state/check")" 1
+    remember_events
+    run -0 way_out
+    [[ $output == *'offsets'*'before consumers start'* ]]
+    is "$(leaders a 0) $(leaders a 1) $(leaders a 2) $(leaders b 0)" '3 3 3 3'
+    is "$(in_sync a 1) $(in_sync a 2) $(in_sync b 0)" '1,3 2,3 2,3'
+    cmp "$D/3/a-1/precious" "$C"/set-aside/*/copy-of-3/a-1/precious
+    gone other
+    is_healthy
+}
+
+@test "control: with only an election, the emptied replica leads" {
+    start_kafkafs
+    unmarked a '{"0":[1,3]}'
+    remember_events
+    elect
+    is "$(leaders a 0)" 1
+}
+
+@test "the sequence at the end of the report works as it is printed" {
+    start_kafkafs
+    unmarked a '{"0":[1,3]}'
+    remember_events
+    (cd "$M" && sh -c "$(sed -n '/^ *($/,/^ *)$/p' .state/check)")
+    is "$(leaders a 0) $(in_sync a 0)" '3 1,3'
+    is_healthy
+}
+
+@test "a replica that was emptied before its broker stopped does not lead" {
+    start_kafkafs
+    unmarked a '{"0":[2,3]}'
+    kill_broker 2
+    remember_events
+    way_out
+    is "$(leaders a 0) $(in_sync a 0)" '3 2,3'
+}
+
+@test "a replica that a move was still adding stays out of the rescue's ISR" {
+    start_kafkafs
+    topic a '{"0":[3,1]}'
+    echo paused >"$M/.state/brokers/2/replication"
+    plan a 3,2
+    kill_broker 2
+    kill_broker 3
+    kill_broker 1
+    is "$(replicas_on_disk a) $(in_sync a 0)" '1/a-0 2/a-0 3/a-0 1'
+    rm -r "$D/1/a-0"
+    is "$(findings)" 'state-isr-emptied /brokers/topics/a'
+    grep -F '"isr":[3]}' "$M/.state/repair"
+    remember_events
+    way_out
+    is "$(leaders a 0)" 3
+}
+
+@test "a deletion that waits for a move is rescued too, and the move ends" {
+    start_kafkafs
+    topic a '{"0":[1]}'
+    kill_broker 3
+    plan a 3
+    delete_topic a
+    rmdir "$M/admin/delete_topics/a"
+    reason 'Kafka does not wait for a move'
+    is_not_healthy
+    way_out
+    is "$(replicas_on_disk a) $(leader a 0)" '3/a-0 3'
+    is_healthy
+}
+
+@test "an unclean election is off during the rescue, and the config is restored" {
+    start_kafkafs
+    topic a '{"0":[1,3]}'
+    echo unclean.leader.election.enable=true >"$M/config/topics/a"
+    kill_broker 3
+    delete_topic a
+    rmdir "$M/admin/delete_topics/a"
+    remember_events
+    way_out
+    is "$(leaders a 0)" 3
+    grep 'unclean.leader.election.enable.*true' "$M/config/topics/a"
+}
+
+# ---- when it must not go on ----
+
+@test "a script that was read before a change does nothing" {
+    start_kafkafs
+    unmarked a '{"0":[1,3]}'
+    cp "$M/.state/repair" "$W/repair"
+    kill_broker 2
+    cd "$M"
+    unchanged run -1 sh "$W/repair"
+    [[ $output == *'the cluster has changed'* ]]
+    cd "$W"
+    unchanged run -1 sh "$M/.state/repair"
+    [[ $output == *"run this in the mount's root"* ]]
+}
+
+@test "with -o adopt, the script changes nothing" {
+    start_kafkafs -o adopt
+    removed a '{"0":[1]}'
+    unchanged run -1 way_out
+    [[ $output == *'-o adopt'* ]]
+}
+
+@test "no election follows a protecting write that was refused" {
+    start_kafkafs -o guard
+    unmarked a '{"0":[1,3]}'
+    run -1 way_out
+    [[ $output == *'stopped at: printf'* ]]
+    is "$(<"$M/controller_epoch") $(leader a 0) $(broker_state 3)" '1 -1 dead'
+}
+
+@test "an invalid config stops the script before it stops a broker" {
+    start_kafkafs -o raw
+    topic kept '{"0":[1]}'
+    removed a '{"0":[1]}'
+    store_config topics/kept retention.ms=soon
+    needs_person /config/topics/kept
+    is "$(cd "$M/brokers/ids" && echo *)" '1 2 3'
+    store_config topics/kept retention.ms=5
+    way_out
+    is_usable a
+}
+
+@test "a pause of deletions is not ended" {
+    start_kafkafs
+    removed a '{"0":[1]}'
+    echo paused >"$M/.state/brokers/2/deletion"
+    needs_person 'pause of its deletions'
+    is "$(<"$M/.state/brokers/2/deletion")" paused
+}
+
+@test "a broker does not start without one of its disks" {
+    start_kafkafs
+    unmarked a '{"0":[1,3]}'
+    mv "$D/3" "$W/unplugged"
+    needs_person "restore the log dir $D/3"
+    is "$(leader a 0)" -1
+    mv "$W/unplugged" "$D/3"
+    remember_events
+    way_out
+    is "$(leaders a 0)" 3
+}
+
+@test "a leftover on another filesystem is named, and neither copied nor removed" {
+    mkdir "$C/set-aside"
+    mount -t tmpfs tmpfs "$C/set-aside" || skip 'needs the right to mount'
+    start_kafkafs
+    removed a '{"0":[1]}'
+    run -1 way_out
+    umount "$C/set-aside"
+    [[ $output == *"this needs a person: $D/1/a-0 is on another filesystem"* ]]
+    is "$(replicas_on_disk a)" 1/a-0
+}
+
+# ---- leftovers and plans ----
+
+@test "the command in the warning after rm -r makes the name usable, and keeps the directories" {
+    start_kafkafs
+    topic kept '{"0":[1,2]}'
+    removed a '{"0":[1,2],"1":[2,3]}'
+    echo precious >"$D/3/a-1/precious"
+    # shellcheck disable=SC2016
+    (cd "$M" && eval "$(sed -n 's/.* WARN .*only the topic.s znode was removed.*`\(.*\)`$/\1/p' .state/errors)")
+    gone a
+    is "$(cat "$C"/set-aside/*/broker-3/a-1/precious) $(in_sync kept 0)" 'precious 1,2'
+    is_healthy
+    is_usable a
+}
+
+@test "the status and the check name the directory that a move is stuck behind" {
+    start_kafkafs
+    removed a '{"0":[2]}'
+    elect
+    topic a '{"0":[1]}'
+    plan a 2
+    grep -F "$D/2/a-0" "$M/.state/status"
+    grep "^error log-dir-other-topic .*$D/2/a-0" "$M/.state/check"
+    way_out
+    is "$(replicas_on_disk a)" 2/a-0
+    is_healthy
+}
+
+@test "a plan that has outlived its marked and moving topic is stuck" {
+    start_kafkafs
+    topic a '{"0":[1]}'
+    kill_broker 3
+    plan a 3
+    delete_topic a
+    rm -r "$M/brokers/topics/a"
+    start_broker 3
+    is "$(findings)" 'reassign-ignored /admin/reassign_partitions'
+    is_not_healthy
+    way_out
+    is "$(ls "$M/admin/delete_topics")" ''
+    [ ! -e "$M/admin/reassign_partitions" ]
+    is_usable a
+}
+
+@test "a name whose stuck deletion was removed holds the next deletion, and says so" {
+    start_kafkafs
+    stuck a '{"0":[1,3]}'
+    rm -r "$M/brokers/topics/a" "$M/admin/delete_topics/a"
+    topic a '{"0":[2]}'
+    delete_topic a
+    grep 'election' "$M/.state/topics/a/deletion"
+    run -1 grep ^Healthy "$M/.state/status"
+    way_out
+    gone a
+    start_broker 3
+    way_out
+    is_usable a
+}
+
+@test "ignored notifications are an error, and apply after the script" {
+    local change='{"version":2,"entity_path":"topics/a"}'
+    start_kafkafs -o raw
+    topic a '{"0":[1,2]}'
+    put "$M/config/changes/config_change_12231" "$change"
+    store_config topics/a retention.ms=17
+    put "$M/config/changes/config_change_" "$change"
+    run -1 grep -x retention.ms=17 "$M/.state/brokers/1/config/topics/a"
+    is "$(findings)" 'config-changes-copied /config/changes'
+    way_out
+    grep -x retention.ms=17 "$M/.state/brokers/1/config/topics/a"
+    store_config topics/a retention.ms=18
+    put "$M/config/changes/config_change_" "$change"
+    grep -x retention.ms=18 "$M/.state/brokers/2/config/topics/a"
+}
+
+# ---- what is not stuck, and what has no repair ----
+
+@test "work in progress in a sound cluster is no finding" {
+    local i writer
+    start_kafkafs --wait=none
+    for ((i = 0; ; i++)); do
+        [ ! -e "$W/enough" ] || break
+        topic "t$i" '{"0":[1,2],"1":[2,3]}'
+        settle
+        plan "t$i" 3,1
+        delete_topic "t$i"
+    done 3>&- &
+    writer=$!
+    for _ in {1..20}; do
+        cat "$M/.state/check"
+        "$KAFKAFS" --check "$M"
+    done >"$W/reports"
+    touch "$W/enough"
+    wait $writer
+    is "$(grep -c '^nothing found' "$W/reports")" 40 "$(<"$W/reports")"
+}
+
+@test "a disk with another cluster's id names both ids, and gives no repair" {
+    local own
+    start_kafkafs
+    topic a '{"0":[1,2]}'
+    own=$(field "$M/cluster/id" .id)
+    stop_kafkafs
+    "$KAFKAFS" --dump "$C" >"$W/dump"
+    mkdir "$D/1/foreign-0"
+    sed -i 's/^cluster.id=.*/cluster.id=other/' "$D/1/meta.properties"
+    run -1 "$KAFKAFS" --check -b "$C/server-1.properties" "$W/dump"
+    [[ $output == *"$own"*other* && $output != *'> cluster/id'* && $output != *log-dir-leftover* ]]
+    sed -i 's/^cluster.id=.*/cluster.id=other/' "$D"/[23]/meta.properties
+    run -1 "$KAFKAFS" --check "$C"
+    [[ $output == *'> cluster/id'* ]]
+}
+
+@test "a directory that would stop a broker's start is an error, and no broker is restarted" {
+    local name
+    start_kafkafs
+    removed a '{"0":[1]}'
+    for name in a-0.bak lost+found; do
+        mkdir "$D/1/$name"
+        grep -F "error log-dir-unknown-name /brokers/ids/1: $D/1/$name " "$M/.state/check"
+        needs_person "$D/1/$name"
+        is "$(broker_state 1)" running
+        rmdir "$D/1/$name"
+    done
+    way_out
+    is_healthy
+}
