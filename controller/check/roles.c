@@ -276,6 +276,8 @@ void check_roles(struct check *c, const char *path, const struct topic *t, bool 
         p.state = (struct leader_and_isr){.leader = LEADER_NONE, .leader_epoch = LEADER_EPOCH_NONE};
         p.assignment = &g_array_index(t->assignment->partitions, struct partition_assignment, i);
         p.replicas = survey_replicas(c->survey, t->name, p.assignment->partition);
-        check_partition_roles(c, path, &p, only_directories);
+        /* A hosted deletion waits for a move, so the brokers must use the state of that partition. */
+        bool is_awaited = t->deleted && c->survey->is_hosted && p.assignment->adding->n + p.assignment->removing->n > 0;
+        check_partition_roles(c, path, &p, only_directories && !is_awaited);
     }
 }

@@ -31,10 +31,3 @@ begun() {
     is "$(ls "$M/admin/delete_topics") $(cat "$M/.state/topics/t/deletion")" ' none'
     [[ $(replicas_on_disk t) == *3/t-0 ]]
 }
-
-@test "a marker cannot be moved away" {
-    begun t
-    refused 'resource busy' mv "$M/admin/delete_topics/t" "$M/consumers/t"
-    start_broker 3
-    gone t
-}

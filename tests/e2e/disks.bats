@@ -132,7 +132,7 @@ broker 2 has a failed log dir: $D/2/b: is gone: No such file or directory (repli
     is "$(in_sync t 0)" 1,2
     rm -r "$D/2/t-0"
     delete_topic t
-    until_says dead broker_state 2
+    until_says 'failed: *' broker_state 2
     start_broker 2
     gone t
 }

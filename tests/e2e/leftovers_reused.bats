@@ -88,7 +88,11 @@ DEFAULT=604800000
     start_kafkafs -o adopt
     create_with_retention 1000
     remove_znode
-    rm -r "$D"/[123]/t-0
+    for b in 1 2 3; do
+        kill_broker $b
+        rm -r "$D/$b/t-0"
+        start_broker $b
+    done
     create_with_retention -1
     is "$(replicas_on_disk t)" '1/t-0 2/t-0 3/t-0'
 }

@@ -109,6 +109,7 @@ needs_person() {
 }
 
 @test "a replica that a move was still adding stays out of the rescue's ISR" {
+    broker_file 4 >"$C/server-4.properties"
     start_kafkafs
     topic a '{"0":[3,1]}'
     echo paused >"$M/.state/brokers/2/replication"
@@ -175,11 +176,16 @@ needs_person() {
 }
 
 @test "no election follows a protecting write that was refused" {
+    local epoch
     start_kafkafs -o guard
-    unmarked a '{"0":[1,3]}'
+    topic a '{"0":[2,3]}'
+    kill_broker 3
+    kill_broker 2
+    rm -r "$D/2/a-0"
+    epoch=$(<"$M/controller_epoch")
     run -1 way_out
     [[ $output == *'stopped at: printf'* ]]
-    is "$(<"$M/controller_epoch") $(leader a 0) $(broker_state 3)" '1 -1 dead'
+    is "$(<"$M/controller_epoch") $(leader a 0) $(broker_state 3)" "$epoch -1 stopped"
 }
 
 @test "an invalid config stops the script before it stops a broker" {
@@ -210,7 +216,7 @@ needs_person() {
     is "$(leader a 0)" -1
     mv "$W/unplugged" "$D/3"
     remember_events
-    way_out
+    start_broker 3
     is "$(leaders a 0)" 3
 }
 
