@@ -155,12 +155,14 @@ static bool has_directory_of_other_topic(struct look *l)
     return found;
 }
 
-/* A broker skips a state whose version is lower than the one that it remembers, until it restarts. */
+/* A broker skips a state whose version is lower than the one that it remembers, until it restarts. A real broker
+ * does not tell that version, but each leader epoch has raised it. */
 static void restart_where_needed(struct look *l, bool has_leader)
 {
     const struct compared *p = l->thing;
     for (const struct surveyed_replica *r = p->replicas; r; r = r->next) {
-        bool skips = r->partition_epoch > p->state.partition_epoch + 1 || (!p->has_state && r->partition_epoch < 0);
+        int32_t version = r->partition_epoch >= 0 ? r->partition_epoch : r->leader_epoch;
+        bool skips = version > p->state.partition_epoch + 1 || (!p->has_state && r->partition_epoch < 0);
         if (!r->is_unknown && (skips || (!has_leader && l->check->survey->is_hosted)))
             add_step(l, STEP_RESTART, r->broker, "");
     }

@@ -215,8 +215,10 @@ static void add_steps_of_cure(struct look *l, const struct rule *rule, const str
     g_string_printf(what, "repair %s at ", rule->name);
     append_printable(what, f->path);
     g_string_append(what, " as the check says, and check again");
-    if (elects)
+    if (elects) {
+        g_string_append(what, ". If you accept what it says of an election, skip this line");
         append_step(c, STEP_ELECT, -1, g_strdup(""));
+    }
     if (!is_done && (elects || stops_election))
         append_step(c, STEP_BLOCKS_ELECTION, -1, g_strdup(what->str));
     if (strstr(words, BROKERS_FAIL))

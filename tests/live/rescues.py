@@ -1,11 +1,13 @@
 """The repairs that --check prints after an edit by hand, run through zk:// on topics that have messages.
 
-tests/e2e/norepair.bats has the same findings and repairs on a hosted cluster.
+tests/e2e/by_hand.bats and way_out.bats have the same findings and repairs on a hosted cluster.
 """
 import itertools
 import json
 import re
+import shutil
 import threading
+from pathlib import Path
 
 from clusters import Real
 from servers import ZooKeeperMode
@@ -24,10 +26,13 @@ KEPT = 'retention.ms=-1'
 KILLS = itertools.count()
 
 
+def report(c):
+    return json.loads(c.sh(f'"$KAFKAFS" --check --json --fail-on= {c.source}'))
+
+
 def findings(c, topic):
     """Returns the findings about the topic, by rule."""
-    report = json.loads(c.sh(f'"$KAFKAFS" --check --json --fail-on= {c.source}'))
-    return {finding['rule']: finding for finding in report['findings'] if topic in finding['path'].split('/')}
+    return {finding['rule']: finding for finding in report(c)['findings'] if topic in finding['path'].split('/')}
 
 
 def cure(c, topic, rule):
@@ -68,6 +73,41 @@ def restart(c, broker):
     start(c, broker)
 
 
+def carry_out(c, comment):
+    """Does what a comment among the steps asks a person to do."""
+    def directory(broker, path):
+        return path.replace('LOG_DIR', str(c.log_dir(int(broker))))
+    if match := re.fullmatch(r'# on broker (\d+), copy this to a place outside its log dirs: (.*)', comment):
+        c.sh(f'[ ! -e {directory(*match.groups())} ] || cp -a {directory(*match.groups())} "$(mktemp -d -p "$W")"')
+    elif match := re.fullmatch(r'# stop broker (\d+), but first read \S+/safe_to_stop', comment):
+        c.stopped = int(match[1])
+        c.servers.stop(c.stopped)
+    elif match := re.fullmatch(r'#   move this to a place outside its log dirs: (.*)', comment):
+        shutil.move(directory(c.stopped, match[1]), c.sh('mktemp -d -p "$W"').strip())
+    elif match := re.fullmatch(r'# start broker (\d+)', comment):
+        start(c, int(match[1]))
+    else:
+        equal(comment, '# on a live cluster, this needs -o raw:')
+
+
+def follow_steps(c, topic, rule, accepts_loss=False):
+    """Runs the sequence at the end of the report, which must have this finding. The commands run as they are printed."""
+    cure(c, topic, rule)
+    steps = [line for line in report(c)['steps'] if line not in ('(', ')')]
+    if accepts_loss:
+        status, text = c.attempt(steps.pop(0))
+        equal(status, 1)
+        find('this needs a person: .* skip this line', text)
+    assert sum('rm -f controller' in line for line in steps) <= 1, steps
+    for line in steps:
+        if line.startswith('#'):
+            carry_out(c, line)
+        elif 'rm -f controller' in line:
+            run_with_election(c, line)
+        else:
+            c.sh(line)
+
+
 def edit(c, path, **fields):
     file = c.root / path
     file.write_text(json.dumps(json.loads(file.read_text()) | fields))
@@ -86,21 +126,24 @@ def works(c, topic, isr, messages=100):
     equal(set(findings(c, topic)) - {'log-dir-leftover'}, set())
 
 
-def stuck_deletion(c, topic, assignment):
-    c.full_topic(topic, assignment, KEPT)
-    kill(c, 3)
+def begin_deletion(c, topic):
     c.sh(f'touch admin/delete_topics/{topic}')
     eventually(lambda: equal(json.loads(c.read(state_of(topic)))['leader'], -1))
     eventually(lambda: equal([broker for broker in c.brokers if (c.log_dir(broker) / f'{topic}-0').exists()], []))
     c.shows(f'topics {topic}', 'none')
 
 
+def stuck_deletion(c, topic, assignment):
+    c.full_topic(topic, assignment, KEPT)
+    kill(c, 3)
+    begin_deletion(c, topic)
+
+
 def rescue(c, topic, assignment):
     stuck_deletion(c, topic, assignment)
-    find("copy the stopped brokers' directories first", cure(c, topic, 'delete-stuck'))
+    find('leave these brokers stopped, remove the marker', cure(c, topic, 'delete-stuck'))
     c.sh(f'rm admin/delete_topics/{topic}')
-    run_with_election(c, cure(c, topic, 'delete-unmarked'))
-    start(c, 3)
+    follow_steps(c, topic, 'delete-unmarked')
     works(c, topic, assignment)
 
 
@@ -108,10 +151,40 @@ def a_rescue_after_the_emptied_broker_has_stopped(c):
     stuck_deletion(c, 'late', '2,3')
     kill(c, 2)
     c.sh('rm admin/delete_topics/late')
-    run_with_election(c, cure(c, 'late', 'delete-unmarked').replace('# only if broker 2 has no directory late-0: ', ''))
-    start(c, 2)
-    start(c, 3)
+    follow_steps(c, 'late', 'delete-unmarked')
     works(c, 'late', '2,3')
+
+
+def one_sequence_rescues_two_topics(c):
+    topics = {'first': '1,3', 'second': '2,3'}
+    c.topic('__consumer_offsets', '1', 'cleanup.policy=compact')
+    for offset, (topic, assignment) in enumerate({**topics, 'spared': '1'}.items(), 41):
+        c.full_topic(topic, assignment, KEPT)
+        c.given(f'commit readers {topic} {offset}')
+    c.shows('committed readers', '41 42 43')
+    kill(c, 3)
+    for topic in topics:
+        begin_deletion(c, topic)
+    c.sh('rm admin/delete_topics/first admin/delete_topics/second')
+    find('offsets.*before consumers start', cure(c, 'second', 'delete-unmarked'))
+    follow_steps(c, 'first', 'delete-unmarked')
+    for topic, assignment in topics.items():
+        works(c, topic, assignment)
+    c.shows('committed readers', '43')
+
+
+def ignored_notifications(c):
+    c.catch_up()
+    applied = c.ask('sentinel 1')
+    c.sh("""printf %s '{"version":2,"entity_path":"clients/c"}' > config/changes/config_change_12231""")
+    eventually(lambda: [find('"clients/c"|entityPath: clients/c', Path(c.servers.log(broker)).read_text()) for broker in c.brokers])
+    c.shows('set-sentinel 7', 'none')
+    equal(findings(c, 'changes')['config-changes-copied']['level'], 'error')
+    equal([c.ask(f'sentinel {broker}') for broker in c.brokers], [applied] * 3)
+    follow_steps(c, 'changes', 'config-changes-copied')
+    equal([c.ask(f'sentinel {broker}') for broker in c.brokers], ['7'] * 3)
+    c.catch_up()
+    equal(findings(c, 'changes'), {})
 
 
 def an_election_alone_loses_the_messages(c):
@@ -132,11 +205,9 @@ def a_marker_that_is_left_and_an_old_directory(c):
     c.sh(find(r'cluster: (rm .*)$', cure(c, 'again', 'delete-marker-old')))
     elect(c)
     start(c, 3)
-    move = find(r'broker: (mv .*)$', eventually(lambda: cure(c, 'again', 'log-dir-other-topic')))
+    eventually(lambda: cure(c, 'again', 'log-dir-other-topic'))
     c.shows('isr again', '1')
-    c.servers.stop(3)
-    c.sh(move.replace('LOG_DIR', str(c.log_dir(3))).replace('BACKUP', '"$W/backup"'))
-    start(c, 3)
+    follow_steps(c, 'again', 'log-dir-other-topic')
     works(c, 'again', '1,3')
 
 
@@ -145,7 +216,7 @@ def an_ignored_state(c, topic, elects, **fields):
     edit(c, state_of(topic), **fields)
     if elects:
         elect(c)
-    run_with_election(c, cure(c, topic, 'state-ignored'))
+    follow_steps(c, topic, 'state-ignored')
     c.shows(f'leaders {topic}', '1')
     works(c, topic, '1,2')
 
@@ -154,8 +225,8 @@ def a_follower_that_was_replaced_in_the_assignment(c):
     c.full_topic('replaced', '1,2', KEPT)
     edit(c, 'brokers/topics/replaced/.data', partitions={'0': [1, 3]})
     elect(c)
-    commands = cure(c, 'replaced', 'state-isr-stranger')
-    run_with_election(c, commands + '\n' + find(r'and then: (rm .*)$', commands))
+    c.sh(cure(c, 'replaced', 'state-isr-stranger'))
+    follow_steps(c, 'replaced', 'state-ignored')
     works(c, 'replaced', '1,3')
 
 
@@ -163,8 +234,8 @@ def a_leader_that_was_replaced_in_the_assignment(c):
     c.full_topic('deposed', '1,2', KEPT)
     edit(c, 'brokers/topics/deposed/.data', partitions={'0': [2, 3]})
     elect(c)
-    commands = cure(c, 'deposed', 'state-leader-stranger').replace('LEADER= EPOCH=', 'LEADER=2 EPOCH=1')
-    run_with_election(c, commands + '\n' + find(r'and then: (rm .*)$', commands))
+    c.sh(cure(c, 'deposed', 'state-leader-stranger').replace('LEADER= EPOCH=', 'LEADER=2 EPOCH=1'))
+    follow_steps(c, 'deposed', 'state-ignored', accepts_loss=True)
     works(c, 'deposed', '2,3')
 
 
@@ -177,10 +248,7 @@ def a_removed_state(c, topic, elects):
     c.sh(f'rm {state_of(topic)}')
     if elects:
         elect(c)
-    run_with_election(c, cure(c, topic, 'state-ignored'))
-    find('restart the brokers', cure(c, topic, 'state-ignored'))
-    for broker in 1, 2:
-        restart(c, broker)
+    follow_steps(c, topic, 'state-ignored')
     works(c, topic, '1,2')
 
 
@@ -192,7 +260,7 @@ def a_forced_leader_of_an_offline_partition(c):
     state = json.loads(c.read(state_of('forced')))
     equal(state['leader'], -1)
     edit(c, state_of('forced'), leader=2, isr=[2], leader_epoch=state['leader_epoch'] + 1)
-    run_with_election(c, find(r'are lost: (rm .*)$', cure(c, 'forced', 'state-ignored')))
+    follow_steps(c, 'forced', 'state-ignored', accepts_loss=True)
     start(c, 3)
     works(c, 'forced', '2,3')
 
@@ -201,19 +269,19 @@ def a_deletion_without_a_state(c):
     c.full_topic('stateless', '1,2', KEPT)
     c.sh(f'rm {state_of("stateless")}; touch admin/delete_topics/stateless')
     c.shows('topics stateless', 'none')
-    run_with_election(c, find(r'and then: (rm .*)$', cure(c, 'stateless', 'delete-state-missing')))
+    follow_steps(c, 'stateless', 'delete-state-missing')
     eventually(lambda: equal(c.exists('brokers/topics/stateless'), False))
     equal(list(c.dir.glob('node-*/stateless-0')), [])
 
 
 def a_topic_that_the_user_may_not_describe(c):
-    def report():
+    def text():
         return c.sh(f'"$KAFKAFS" --check --fail-on= {c.source}')
     unchecked = 'the leader epochs of the topics that this user may not describe'
     c.topic('hidden', '1,2')
-    equal(report().count(unchecked), 0)
+    equal(text().count(unchecked), 0)
     c.given('deny ANONYMOUS DESCRIBE TOPIC hidden')
-    eventually(lambda: equal(report().count(unchecked), 1))
+    eventually(lambda: equal(text().count(unchecked), 1))
     equal(set(findings(c, 'hidden')) & {'delete-unmarked', 'state-ignored', 'log-dir-other-topic'}, set())
 
 
@@ -254,6 +322,7 @@ def rescues(run):
             ('a rescue keeps the messages of a stopped broker', rescue, 'alone', '3'),
             ('a rescue keeps them beside an emptied replica', rescue, 'beside', '1,3'),
             ('a rescue keeps them after the emptied broker has stopped', a_rescue_after_the_emptied_broker_has_stopped),
+            ('one sequence rescues two topics, whose group has lost its offsets', one_sequence_rescues_two_topics),
             ('control: an election alone loses them', an_election_alone_loses_the_messages),
             ('a marker that is left, and an old directory', a_marker_that_is_left_and_an_old_directory),
             ('a forced leader without an election', lambda c: an_ignored_state(c, 'unelected', False, leader=2, leader_epoch=1)),
@@ -265,6 +334,7 @@ def rescues(run):
             ('a removed state', a_removed_state, 'removed', False),
             ('a removed state after an election', a_removed_state, 'recreated', True),
             ('a deletion without a state', a_deletion_without_a_state),
+            ('ignored notifications apply after the steps', ignored_notifications),
             ('a topic that the user may not describe is not checked', a_topic_that_the_user_may_not_describe)):
         if not run.test(f'rescues: {name}', test[0], c, *test[1:]) and len(c.brokers) < 3:
             c.servers.start(*{1, 2, 3} - set(c.brokers))

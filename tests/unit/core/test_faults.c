@@ -38,13 +38,32 @@ static void commit(struct world *w, const char *group, const char *topic, int pa
 }
 
 /* The offsets of `wide` need more than one transaction. */
-static void two_topics_with_groups(struct world *w)
+static void commit_in_groups(struct world *w)
 {
-    world_two_topics(w);
     commit(w, "/consumers/wide", "a", 600);
     commit(w, "/consumers/both", "a", 2);
     commit(w, "/consumers/both", "b", 1);
     world_set(w, "/consumers/both/offsets/a/1", "8");
+}
+
+static void two_topics_with_groups(struct world *w)
+{
+    world_two_topics(w);
+    commit_in_groups(w);
+}
+
+/* Only the end of the deletion can remove these offsets. */
+static void groups_after_a_deletion_began(struct world *w)
+{
+    world_two_topics(w);
+    world_kill(w, 3);
+    delete_one(w);
+    commit_in_groups(w);
+}
+
+static void start_3(struct world *w)
+{
+    world_start(w, 3);
 }
 
 static void expand(struct world *w)
@@ -132,6 +151,7 @@ static const struct scenario scenarios[] = {
         {"create", nothing, world_two_topics, bounce_all},
         {"delete", world_two_topics, delete_one, bounce_all},
         {"delete under groups", two_topics_with_groups, delete_one, bounce_and_expect_no_commits},
+        {"finish under groups", groups_after_a_deletion_began, start_3, bounce_and_expect_no_commits},
         {"expand", world_two_topics, expand, bounce_all},
         {"fail and return", world_two_topics, fail_and_return, bounce_all},
         {"reelect", world_two_topics, reelect, bounce_all},
