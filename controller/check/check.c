@@ -250,6 +250,7 @@ static void check_init(struct check *c, const struct check_source *source, const
             .steps = steps_new(),
             .removed = text_set_new(),
             .offline = text_set_new(),
+            .lagging = text_set_new(),
             .live = g_hash_table_new_full(NULL, NULL, NULL, free_registration),
             .hosts = g_hash_table_new(NULL, NULL),
             .features = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
@@ -266,7 +267,7 @@ static void check_init(struct check *c, const struct check_source *source, const
 
 static void check_clear(struct check *c)
 {
-    GHashTable *tables[] = {c->unproven, c->local, c->removed, c->offline, c->live, c->hosts, c->features,
+    GHashTable *tables[] = {c->unproven, c->local, c->removed, c->offline, c->lagging, c->live, c->hosts, c->features,
             c->unreadable, c->cached, c->deleted};
     for (size_t i = 0; i < G_N_ELEMENTS(tables); i++)
         g_hash_table_unref(tables[i]);

@@ -22,16 +22,32 @@ static bool may_have_messages(struct look *l, int32_t broker, int32_t partition)
     return has_dir || !b || b->unread_dirs->len > 0;
 }
 
-/* Returns the stopped, or the running, replicas that may have the partition's messages. A replica that a move is adding
- * has them only if it is in the ISR. */
+enum presence { RUNS, IS_STOPPED, HAS_MISSED_STATE };
+
+static bool has_presence(const struct look *l, int32_t id, int32_t partition, enum presence presence)
+{
+    const struct surveyed_broker *b = survey_broker(l->check->survey, id);
+    g_autofree char *path = g_strdup_printf("%s/partitions/%d/state", l->path, partition);
+    struct zstat stat;
+    if (presence == HAS_MISSED_STATE && b && check_get(l->check, path, NULL, &stat) && b->stop_zxid >= stat.mzxid)
+        return false;
+    return is_running(l->check, id) == (presence == RUNS);
+}
+
+/* Returns the replicas of this presence that may have the partition's messages. A replica that a move is adding has
+ * them only if it is in the ISR, or if there is no ISR and no other replica has a directory. */
 static struct broker_ids *find_holders(
-        struct look *l, const struct partition_assignment *p, const struct broker_ids *isr, bool running)
+        struct look *l, const struct partition_assignment *p, const struct broker_ids *isr, enum presence presence)
 {
     g_autoptr(GArray) holders = g_array_new(FALSE, FALSE, sizeof(int32_t));
+    bool takes_added = isr->n == 0;
+    for (uint32_t i = 0; i < p->replicas->n; i++)
+        takes_added = takes_added && (broker_ids_contain(p->adding, p->replicas->id[i]) ||
+                                             !may_have_messages(l, p->replicas->id[i], p->partition));
     for (uint32_t i = 0; i < p->replicas->n; i++) {
         int32_t id = p->replicas->id[i];
-        if (is_running(l->check, id) == running &&
-                (broker_ids_contain(isr, id) || !broker_ids_contain(p->adding, id)) &&
+        if (has_presence(l, id, p->partition, presence) &&
+                (takes_added || broker_ids_contain(isr, id) || !broker_ids_contain(p->adding, id)) &&
                 may_have_messages(l, id, p->partition))
             g_array_append_val(holders, id);
     }
@@ -40,31 +56,39 @@ static struct broker_ids *find_holders(
 
 static void add_state_write(struct look *l, int32_t partition, const struct leader_and_isr *old, struct broker_ids *isr)
 {
+    const struct topic *t = l->thing;
+    int32_t epoch = MAX(old->leader_epoch, highest_epoch(survey_replicas(l->check->survey, t->name, partition), t));
     g_autoptr(Bytes) text = leader_and_isr_encode(&(struct leader_and_isr){.leader = LEADER_NONE,
-            .leader_epoch = old->leader_epoch < INT32_MAX ? old->leader_epoch + 1 : INT32_MAX,
+            .leader_epoch = epoch < INT32_MAX ? epoch + 1 : INT32_MAX,
             .controller_epoch =
                     l->check->epoch > 0 ? MIN(old->controller_epoch, l->check->epoch) : old->controller_epoch,
             .isr = isr});
     fact(l, "state", "%s", text->data);
-    fact(l, "dir", "brokers/topics/%s/partitions/%d", ((const struct topic *)l->thing)->name, partition);
-    if (!find_state(l->thing, partition))
+    fact(l, "dir", "brokers/topics/%s/partitions/%d", t->name, partition);
+    if (!find_state(t, partition))
         add_step(l, STEP_WRITE, -1, "mkdir -p {dir}");
     add_step(l, STEP_WRITE, -1, "printf %s {state} > {dir}/state");
 }
 
 /* Adds the steps that leave only replicas with messages in the ISR, and returns whether they write the state. A
- * deletion leaves one member there, emptied or not. A running hosted broker keeps its replica while its deletions are
- * paused. */
+ * deletion leaves one member there, emptied or not. A hosted broker that ran when the deletion wrote the state comes
+ * last: it has its replica if its deletions were paused, but also an empty one after a controller election. */
 static bool protect_partition(
         struct look *l, const struct partition_assignment *p, const struct leader_and_isr *state, bool is_queued)
 {
     const struct survey *s = l->check->survey;
-    g_autoptr(BrokerIds) stopped = find_holders(l, p, state->isr, /* running= */ false);
-    g_autoptr(BrokerIds) running = find_holders(l, p, state->isr, /* running= */ true);
-    struct broker_ids *holders = stopped->n == 0 && s->is_hosted && is_queued ? running : stopped;
-    /* Without a state, a new controller takes all running replicas for the ISR. */
-    bool is_whole = state->isr->n > 0,
-         has_holder = state->isr->n == 0 && (running->n > 0 || stopped->n == p->replicas->n);
+    const struct topic *t = l->thing;
+    g_autoptr(BrokerIds) stopped = find_holders(l, p, state->isr, IS_STOPPED);
+    g_autoptr(BrokerIds) running = find_holders(l, p, state->isr, RUNS);
+    g_autoptr(BrokerIds) spared = find_holders(l, p, state->isr, HAS_MISSED_STATE);
+    struct broker_ids *holders = stopped;
+    if (s->is_hosted)
+        holders = spared->n > 0 ? spared : stopped->n > 0 ? stopped : running;
+    /* Without a state, a new controller takes all running replicas for the ISR. A new partition has no directory. */
+    bool is_new = true;
+    for (const struct surveyed_replica *r = survey_replicas(s, t->name, p->partition); r; r = r->next)
+        is_new = is_new && !(r->log_dir && broker_ids_contain(stopped, r->broker));
+    bool is_whole = state->isr->n > 0, has_holder = state->isr->n == 0 && (running->n > 0 || is_new);
     for (uint32_t i = 0; i < state->isr->n; i++) {
         is_whole = is_whole && broker_ids_contain(holders, state->isr->id[i]);
         has_holder = has_holder || may_have_messages(l, state->isr->id[i], p->partition);
@@ -72,8 +96,7 @@ static bool protect_partition(
     if (!is_queued && (has_holder || holders->n == 0))
         return false;
     for (uint32_t i = 0; i < stopped->n; i++) {
-        const struct surveyed_replica *r =
-                survey_find_replica(s, stopped->id[i], ((const struct topic *)l->thing)->name, p->partition);
+        const struct surveyed_replica *r = survey_find_replica(s, stopped->id[i], t->name, p->partition);
         if (may_have_messages(l, stopped->id[i], p->partition) && (!s->is_hosted || (r && r->log_dir)))
             add_step(l, STEP_COPY, stopped->id[i], "{dir}");
     }
@@ -127,6 +150,8 @@ static bool rescue(struct look *l, bool is_queued)
         if ((!node || leader_and_isr_decode(node->data, &state, NULL)) && state.leader == LEADER_NONE) {
             has_begun = true;
             writes |= protect_partition(l, p, &state, is_queued);
+        } else if (!is_queued && state.isr && state.isr->n < p->replicas->n) {
+            g_hash_table_add(l->check->lagging, g_strdup(t->name));
         }
         leader_and_isr_clear(&state);
     }
@@ -184,9 +209,8 @@ static const struct rule unmarked[] = {
                 .cures = {"# to finish the deletion instead: mkdir admin/delete_topics/{name}\n" RESCUE
                           "# " OFFSETS_ARE_GONE "\n"}},
         {"state-isr-emptied", CHECK_ERROR, COST_DATA, waits_for_emptied_replica,
-                "the next leader of a partition would be a replica without its directory; the other replicas would "
-                "then "
-                "lose their messages",
+                "the next leader of a partition could be a replica without its messages; the other replicas would "
+                "then lose theirs",
                 .cures = {RESCUE "# if a deletion has emptied it, " OFFSETS_ARE_GONE "\n"}},
 };
 
@@ -199,23 +223,32 @@ bool check_unmarked_deletion(struct check *c, const char *path, const struct top
     return is_found;
 }
 
-void check_unclean_elections(struct check *c)
+static void forbid_unclean_elections(struct check *c, GHashTable *topics, bool starts)
 {
-    g_autoptr(GPtrArray) names = text_sorted_keys(c->offline);
-    bool elects = false;
-    for (guint i = 0; i < c->steps->len; i++) {
-        enum step_kind kind = g_array_index(c->steps, struct step, i).kind;
-        elects = elects || kind == STEP_ELECT || kind == STEP_START || kind == STEP_RESTART;
-    }
-    for (guint i = 0; elects && i < names->len; i++) {
-        g_autoptr(TopicAssignment) a = topic_assignment_read(c->tree, names->pdata[i], NULL);
+    g_autoptr(GPtrArray) names = text_sorted_keys(topics);
+    for (guint i = 0; i < names->len; i++) {
         struct look l;
         look_init(&l, c, "/", &(struct topic){.name = names->pdata[i]});
-        guint n = a && forbid_unclean_election(&l) ? a->partitions->len : 0;
-        for (guint k = 0; k < n; k++)
+        g_autoptr(TopicAssignment) a =
+                forbid_unclean_election(&l) && starts ? topic_assignment_read(c->tree, names->pdata[i], NULL) : NULL;
+        for (guint k = 0; a && k < a->partitions->len; k++)
             start_brokers(&l, g_array_index(a->partitions, struct partition_assignment, k).replicas);
         look_clear(&l);
     }
+}
+
+void check_unclean_elections(struct check *c)
+{
+    bool elects = false, restarts = false;
+    for (guint i = 0; i < c->steps->len; i++) {
+        enum step_kind kind = g_array_index(c->steps, struct step, i).kind;
+        elects = elects || kind == STEP_ELECT || kind == STEP_START;
+        restarts = restarts || kind == STEP_RESTART;
+    }
+    if (elects || restarts)
+        forbid_unclean_elections(c, c->offline, /* starts= */ true);
+    if (restarts)
+        forbid_unclean_elections(c, c->lagging, /* starts= */ false);
 }
 
 /* ---- a marker without its topic ---- */

@@ -214,7 +214,8 @@ static bool leader_is_stranger(struct look *l)
 {
     const struct partition *p = l->thing;
     return p->state.leader != LEADER_NONE && !broker_ids_contain(p->assignment->replicas, p->state.leader) &&
-           fact(l, "leader", "%d", p->state.leader) && give_state(l);
+           fact(l, "leader", "%d", p->state.leader) && give_state(l) &&
+           (!restore_leader(l, p->topic, p->assignment) || certain(l));
 }
 
 static bool leader_is_not_in_sync(struct look *l)
@@ -302,8 +303,11 @@ static const struct rule contents[] = {
                 WRITE_STATE, INHERITED("the partition has a leader, but its ISR is empty")},
         {"state-leader-stranger", CHECK_ERROR, COST_CONTROLLER, leader_is_stranger,
                 "the leader, broker {leader}, is not a replica of the partition; the partition stays without a leader",
-                .cures = {"# if broker {leader} has the log directory {topic}-{partition}, "
-                          "make it a replica first to keep its messages\n" CHOOSE_LEADER THEN_ELECT},
+                .cures = {"{certain}# making it a replica again keeps its messages\n" THEN_ELECT,
+                        "# this keeps broker {kept} as the leader\n" NEEDS_RAW
+                        "printf %s {state} > {file}\n" THEN_ELECT,
+                        "# if broker {leader} has the log directory {topic}-{partition}, "
+                        "make it a replica first to keep its messages\n" CHOOSE_LEADER THEN_ELECT},
                 INHERITED("the leader, broker {leader}, is not a replica of the partition")},
         {"state-leader-not-in-isr", CHECK_KRAFT, COST_DATA, leader_is_not_in_sync,
                 "the leader, broker {leader}, is not in the ISR; after a migration, the partition is permanently "

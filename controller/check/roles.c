@@ -23,7 +23,7 @@ static bool is_of_other_topic(const struct surveyed_replica *r, const struct top
     return topic_ids_differ(r->topic_id, t->assignment->topic_id);
 }
 
-static int32_t highest_epoch(const struct surveyed_replica *list, const struct topic *t)
+int32_t highest_epoch(const struct surveyed_replica *list, const struct topic *t)
 {
     int32_t epoch = LEADER_EPOCH_NONE;
     for (; list; list = list->next)
@@ -104,6 +104,19 @@ static char *compare_other(const struct check *c, const struct compared *p, cons
 
 /* ---- the rules ---- */
 
+/* Returns the replica that leads, or else the one that the tree names, if that is known to have a directory. */
+static const struct surveyed_replica *find_last_leader(
+        const struct check *c, const struct topic *t, const struct partition_assignment *p)
+{
+    const struct surveyed_replica *r = find_leader(survey_replicas(c->survey, t->name, p->partition), t, p);
+    struct leader_and_isr state = {0};
+    if (r || !lookup_partition_state(c->tree, t->name, p->partition, &state))
+        return r;
+    r = survey_find_replica(c->survey, state.leader, t->name, p->partition);
+    leader_and_isr_clear(&state);
+    return r && r->log_dir && !is_of_other_topic(r, t) ? r : NULL;
+}
+
 /* Adds the step that gives the topic's znode back what an edit has taken from the brokers: its id, and its leaders. */
 static void restore_assignment(struct look *l, const struct topic *t, const char *own_id)
 {
@@ -112,7 +125,7 @@ static void restore_assignment(struct look *l, const struct topic *t, const char
     for (guint i = 0; i < t->assignment->partitions->len; i++) {
         const struct partition_assignment *p =
                 &g_array_index(t->assignment->partitions, struct partition_assignment, i);
-        const struct surveyed_replica *r = find_leader(survey_replicas(l->check->survey, t->name, p->partition), t, p);
+        const struct surveyed_replica *r = find_last_leader(l->check, t, p);
         g_autoptr(GArray) ids =
                 g_array_append_vals(g_array_new(FALSE, FALSE, sizeof(int32_t)), p->replicas->id, p->replicas->n);
         if (r && !broker_ids_contain(p->replicas, r->broker))
@@ -123,6 +136,15 @@ static void restore_assignment(struct look *l, const struct topic *t, const char
     g_autoptr(Bytes) text = topic_assignment_encode(a);
     fact(l, "assignment", "%s", text->data);
     add_step(l, STEP_WRITE, -1, "printf %s {assignment} > brokers/topics/{topic}/.data");
+}
+
+bool restore_leader(struct look *l, const struct topic *t, const struct partition_assignment *p)
+{
+    const struct surveyed_replica *r = l->check->survey->set_aside ? find_last_leader(l->check, t, p) : NULL;
+    if (!r || broker_ids_contain(p->replicas, r->broker))
+        return false;
+    restore_assignment(l, t, NULL);
+    return true;
 }
 
 /* A real broker does not tell the id in a directory. But if it has accepted no state although the controller has
@@ -193,8 +215,8 @@ static void lower_controller_epoch(struct look *l, struct compared *p)
 {
     p->state.controller_epoch = l->check->epoch;
     g_autoptr(Bytes) text = leader_and_isr_encode(&p->state);
-    fact(l, "state", "%s", text->data);
-    add_step(l, STEP_WRITE, -1, "printf %s {state} > {dir}/state");
+    fact(l, "lowered", "%s", text->data);
+    add_step(l, STEP_WRITE, -1, "printf %s {lowered} > {dir}/state");
     add_step(l, STEP_ELECT, -1, "");
 }
 
@@ -244,13 +266,14 @@ static void check_partition_roles(struct check *c, const char *topic_path, struc
         fact(&l, "epoch", "%d", MAX(c->epoch, 0));
         if (!p->has_state)
             phrase(&l, "missing", "");
+        fact(&l, "dir", "%s", dir + 1);
+        if ((!only_directories || p->topic->deleted) && c->survey->set_aside && c->epoch > 0 &&
+                p->state.controller_epoch > c->epoch)
+            lower_controller_epoch(&l, p);
         bool is_found = LOOK_AT(&l, directories);
         l.path = path;
         fact(&l, "dir", "%s", dir + 1);
         is_found = is_found || (!only_directories && LOOK_AT(&l, states));
-        if (!is_found && (!only_directories || p->topic->deleted) && c->survey->set_aside && c->epoch > 0 &&
-                p->state.controller_epoch > c->epoch)
-            lower_controller_epoch(&l, p);
         c->role_findings += is_found;
         look_clear(&l);
     }

@@ -88,6 +88,7 @@ struct check {
     unsigned old_markers;          /* delete markers that are older than their topics */
     bool rescues;                  /* as in struct check_report */
     GHashTable *offline;           /* names (a set) of the hosted topics that have a partition without a leader */
+    GHashTable *lagging;           /* the same for a replica that is out of sync */
     GHashTable *removed;           /* names (a set) of the topics that brokers still hold, and the tree does not */
     unsigned unassigned;           /* as in struct check_report */
     unsigned role_findings;        /* as in struct check_report */

@@ -111,7 +111,8 @@ static bool add_broker(struct sequence *s, int32_t id, bool runs)
     if (runs && s->set_aside)
         add_line(s, "{ [ ! -e brokers/ids/%d ] || rm brokers/ids/%d; } && " SETTLE, id, id);
     else if (runs)
-        add_line(s, "# stop broker %d, but first read .state/brokers/%d/safe_to_stop", id, id);
+        add_line(s, "# stop broker %d when .state/brokers/%d/safe_to_stop says yes, or if you accept its reason", id,
+                id);
     else if (!s->set_aside && has_step(s, STEP_SET_ASIDE, id))
         add_line(s, "# while broker %d is stopped:", id);
     FOREACH_STEP (step, s)

@@ -56,9 +56,14 @@ void start_brokers(struct look *l, const struct broker_ids *ids);
 bool check_held_deletion(struct look *l);
 /* Fits admin/reassign_partitions if it has a move that does not run. Gives the facts `topic`, `partition` and `why`. */
 bool plan_is_ignored(struct look *l);
+struct surveyed_replica;
+/* Returns the highest leader epoch that a running broker has accepted for these replicas of the topic. */
+int32_t highest_epoch(const struct surveyed_replica *list, const struct topic *t);
 /* If a replica is known to lead, gives the facts `kept`, its broker, and `state`, in which it goes on leading above
  * `epoch`. Returns whether it did. */
 bool give_state_of_leader(struct look *l, const struct topic *t, const struct partition_assignment *p, int32_t epoch);
+/* If an edit has taken a hosted leader out of the assignment, adds the step that puts it back, and returns true. */
+bool restore_leader(struct look *l, const struct topic *t, const struct partition_assignment *p);
 /* Returns whether the topic is being deleted although it has no marker, and adds that finding. */
 bool check_unmarked_deletion(struct check *c, const char *path, const struct topic *t);
 /* NULL: the partition has none. */

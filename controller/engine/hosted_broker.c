@@ -79,6 +79,8 @@ void hosted_set_state(struct hosted_broker *h, enum hosted_state state)
 
     if (state == HOSTED_STARTING)
         hosted_set_fault(h, NULL);
+    if (state == HOSTED_STOPPING)
+        h->stop_zxid = mirror_zxid(h->engine->config.mirror);
     g_clear_pointer(&h->why, g_free);
     h->state = state;
     journal_event(h->engine->config.events, "%s %s", name, hosted_state_name(state));

@@ -9,6 +9,7 @@ struct hosted_broker {
     int32_t id; /* -1: not known yet */
     char *file;
     enum hosted_state state;
+    int64_t stop_zxid;            /* as in struct hosted_view */
     char *why;                    /* HOSTED_FAILED */
     struct broker_config *config; /* as last read, for the next start; NULL: the incarnation has it, or it was bad */
     GPtrArray *log_dirs;          /* char *: those of the config as last read; may be NULL */

@@ -41,6 +41,7 @@ static void inspect_one(struct inspection *i, const struct hosted_broker *h)
     struct hosted_view view = {.id = h->id,
             .state = hosted_state_name(h->state),
             .failure = h->state == HOSTED_FAILED ? h->why : NULL,
+            .stop_zxid = h->stop_zxid,
             .log_dirs = h->log_dirs,
             .undeleted = h->undeleted,
             .is_raw = h->engine->config.raw,

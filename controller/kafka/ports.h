@@ -25,6 +25,7 @@ struct hosted_view {
     int32_t id;
     const char *state;
     const char *failure; /* why the state is `failed`, else NULL */
+    int64_t stop_zxid;   /* of the last change before it last began to stop; 0 if it never has */
     bool replication_paused, deletion_paused;
     bool is_raw, is_adopted;                /* the mount has -o raw, or -o adopt */
     const struct broker_endpoint *endpoint; /* where it serves clients; NULL: nowhere */

@@ -82,6 +82,7 @@ static void add_broker(void *disk_scan, const struct hosted_view *b)
     struct surveyed_broker *broker = survey_add_broker(s, b->id);
     add_undeleted(s, b);
     broker->is_stopped = !b->now.core;
+    broker->stop_zxid = b->stop_zxid;
     broker->is_paused = b->deletion_paused;
     s->is_of_copy |= b->is_adopted; /* Adopted log dirs come with a tree from a backup. */
     size_t n_dirs = b->now.core ? b->now.n_log_dirs : b->log_dirs ? b->log_dirs->len : 0;

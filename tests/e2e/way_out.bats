@@ -108,6 +108,56 @@ needs_person() {
     is "$(leaders a 0) $(in_sync a 0)" '3 2,3'
 }
 
+@test "a replica that an election made again, empty, does not lead" {
+    start_kafkafs
+    stuck a '{"0":[2,3]}'
+    elect
+    is "$(replicas_on_disk a) $(in_sync a 0)" '2/a-0 3/a-0 2'
+    kill_broker 2
+    rmdir "$M/admin/delete_topics/a"
+    remember_events
+    way_out
+    is "$(leaders a 0) $(in_sync a 0)" '3 2,3'
+}
+
+@test "a partition whose state was removed waits for the stopped broker that has its directory" {
+    start_kafkafs
+    topic a '{"0":[3]}'
+    kill_broker 3
+    topic new '{"0":[3]}'
+    rm "$(state_file a 0)"
+    is "$(findings | grep emptied)" 'state-isr-emptied /brokers/topics/a'
+    way_out
+    is "$(leader a 0) $(leader new 0)" '3 3'
+    is_healthy
+}
+
+@test "a leader that an edit has taken out of the assignment gets back in, also if no broker runs" {
+    start_kafkafs -o raw
+    topic a '{"0":[1]}'
+    kill_broker 2
+    kill_broker 3
+    kill_broker 1
+    edit "$M/brokers/topics/a/.data" '.partitions."0" = [2]'
+    remember_events
+    way_out
+    is "$(leaders a 0) $(in_sync a 0)" '1 1,2'
+}
+
+@test "the restart of a leader lets no replica lead that is out of sync" {
+    start_kafkafs
+    removed old '{"0":[1]}'
+    echo paused >"$M/.state/brokers/2/replication"
+    topic a '{"0":[1,2]}'
+    echo unclean.leader.election.enable=true >"$M/config/topics/a"
+    kill_broker 2
+    start_broker 2
+    is "$(in_sync a 0)" 1
+    remember_events
+    way_out
+    is "$(leaders a 0)" 1
+}
+
 @test "a replica that a move was still adding stays out of the rescue's ISR" {
     broker_file 4 >"$C/server-4.properties"
     start_kafkafs
@@ -273,6 +323,17 @@ needs_person() {
     is "$(ls "$M/admin/delete_topics")" ''
     [ ! -e "$M/admin/reassign_partitions" ]
     is_usable a
+}
+
+@test "a move goes on after a state with too high a controller epoch" {
+    start_kafkafs
+    topic a '{"0":[1,2]}'
+    edit "$(state_file a 0)" '.controller_epoch = 90'
+    elect
+    plan a 3 || true
+    way_out
+    is "$(replicas_on_disk a)" 3/a-0
+    is_healthy
 }
 
 @test "a name whose stuck deletion was removed holds the next deletion, and says so" {

@@ -79,7 +79,7 @@ def carry_out(c, comment):
         return path.replace('LOG_DIR', str(c.log_dir(int(broker))))
     if match := re.fullmatch(r'# on broker (\d+), copy this to a place outside its log dirs: (.*)', comment):
         c.sh(f'[ ! -e {directory(*match.groups())} ] || cp -a {directory(*match.groups())} "$(mktemp -d -p "$W")"')
-    elif match := re.fullmatch(r'# stop broker (\d+), but first read \S+/safe_to_stop', comment):
+    elif match := re.fullmatch(r'# stop broker (\d+) when \S+ says yes, or if you accept its reason', comment):
         c.stopped = int(match[1])
         c.servers.stop(c.stopped)
     elif match := re.fullmatch(r'#   move this to a place outside its log dirs: (.*)', comment):
