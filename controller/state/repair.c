@@ -38,8 +38,8 @@ struct check_report *check_settled(struct state_file *f, char **ret_failure)
     struct check_report *report = NULL;
     for (int round = 1;; round++) {
         int64_t zxid = mirror_zxid(f->query->tree);
-        bool is_settled =
-                !is_hosted || (report && settle_await_foreground(f->query->readers->config.settle, SETTLE_SECONDS));
+        int seconds = report ? SETTLE_SECONDS : 0; /* A busy cluster without findings need not wait. */
+        bool is_settled = !is_hosted || settle_await_foreground(f->query->readers->config.settle, seconds);
         g_autoptr(Survey) survey = is_hosted ? survey_hosted_brokers(f) : NULL;
         struct check_report *earlier = report;
         report = check_with_survey(f, survey, NULL);
