@@ -84,11 +84,14 @@ static bool protect_partition(
     struct broker_ids *holders = stopped;
     if (s->is_hosted)
         holders = spared->n > 0 ? spared : stopped->n > 0 ? stopped : running;
-    /* Without a state, a new controller takes all running replicas for the ISR. A new partition has no directory. */
-    bool is_new = true;
-    for (const struct surveyed_replica *r = survey_replicas(s, t->name, p->partition); r; r = r->next)
+    /* Without a state, a new controller takes all running replicas for the ISR. That is right if one of them leads, or
+     * if no other has a directory, as in a new partition. */
+    bool is_led = false, is_new = true;
+    for (const struct surveyed_replica *r = survey_replicas(s, t->name, p->partition); r; r = r->next) {
+        is_led = is_led || (r->leads && broker_ids_contain(running, r->broker));
         is_new = is_new && !(r->log_dir && broker_ids_contain(stopped, r->broker));
-    bool is_whole = state->isr->n > 0, has_holder = state->isr->n == 0 && (running->n > 0 || is_new);
+    }
+    bool is_whole = state->isr->n > 0, has_holder = state->isr->n == 0 && (is_led || is_new);
     for (uint32_t i = 0; i < state->isr->n; i++) {
         is_whole = is_whole && broker_ids_contain(holders, state->isr->id[i]);
         has_holder = has_holder || may_have_messages(l, state->isr->id[i], p->partition);

@@ -210,12 +210,17 @@ static bool has_empty_isr(struct look *l)
     return ((const struct partition *)l->thing)->state.isr->n == 0 && give_state(l);
 }
 
+static bool keep_last_leader(struct look *l)
+{
+    const struct partition *p = l->thing;
+    return !restore_leader(l, p->topic, p->assignment) || certain(l);
+}
+
 static bool leader_is_stranger(struct look *l)
 {
     const struct partition *p = l->thing;
     return p->state.leader != LEADER_NONE && !broker_ids_contain(p->assignment->replicas, p->state.leader) &&
-           fact(l, "leader", "%d", p->state.leader) && give_state(l) &&
-           (!restore_leader(l, p->topic, p->assignment) || certain(l));
+           fact(l, "leader", "%d", p->state.leader) && give_state(l) && keep_last_leader(l);
 }
 
 static bool leader_is_not_in_sync(struct look *l)
@@ -230,7 +235,7 @@ static bool isr_has_stranger(struct look *l)
     const struct partition *p = l->thing;
     for (uint32_t i = 0; i < p->state.isr->n; i++)
         if (!broker_ids_contain(p->assignment->replicas, p->state.isr->id[i]))
-            return fact(l, "broker", "%d", p->state.isr->id[i]) && give_state(l);
+            return fact(l, "broker", "%d", p->state.isr->id[i]) && give_state(l) && keep_last_leader(l);
     return false;
 }
 
@@ -254,8 +259,9 @@ static bool has_no_leader(struct look *l)
 
 #define NO_CONTROLLER NO_ELECTION ", and " MIGRATION_CRASHES
 #define LAST_EPOCH "# EPOCH must be higher than the last epoch in LOG_DIR/{topic}-{partition}/leader-epoch-checkpoint\n"
+#define RESTORE_LEADER "{certain}# making it a replica again keeps its messages\n" THEN_ELECT
 #define WRITE_STATE                                                                                                    \
-    .cures = {NEEDS_RAW "printf %s {state} > {file}\n" THEN_ELECT,                                                     \
+    .cures = {RESTORE_LEADER, NEEDS_RAW "printf %s {state} > {file}\n" THEN_ELECT,                                     \
             LAST_EPOCH "EPOCH=\n" NEEDS_RAW PRINT_STATE("{only}") THEN_ELECT, CHOOSE_LEADER THEN_ELECT}
 
 /* Of nodes that are not what Kafka reads. */
@@ -303,7 +309,7 @@ static const struct rule contents[] = {
                 WRITE_STATE, INHERITED("the partition has a leader, but its ISR is empty")},
         {"state-leader-stranger", CHECK_ERROR, COST_CONTROLLER, leader_is_stranger,
                 "the leader, broker {leader}, is not a replica of the partition; the partition stays without a leader",
-                .cures = {"{certain}# making it a replica again keeps its messages\n" THEN_ELECT,
+                .cures = {RESTORE_LEADER,
                         "# this keeps broker {kept} as the leader\n" NEEDS_RAW
                         "printf %s {state} > {file}\n" THEN_ELECT,
                         "# if broker {leader} has the log directory {topic}-{partition}, "

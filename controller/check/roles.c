@@ -99,12 +99,14 @@ static char *compare_other(const struct check *c, const struct compared *p, cons
     if (p->has_state && is_assigned && (is_behind || r->leader_epoch > p->state.leader_epoch))
         return g_strdup_printf(
                 "broker %d has leader epoch %d, not %d", r->broker, r->leader_epoch, p->state.leader_epoch);
+    if (is_assigned && r->is_idle && survey_has_roles_of(c->survey, p->state.leader))
+        return g_strdup_printf("broker %d does not follow the leader", r->broker);
     return NULL;
 }
 
 /* ---- the rules ---- */
 
-/* Returns the replica that leads, or else the one that the tree names, if that is known to have a directory. */
+/* Returns the replica that leads, or else the last leader in the tree, if that is known to have a directory. */
 static const struct surveyed_replica *find_last_leader(
         const struct check *c, const struct topic *t, const struct partition_assignment *p)
 {
@@ -112,7 +114,8 @@ static const struct surveyed_replica *find_last_leader(
     struct leader_and_isr state = {0};
     if (r || !lookup_partition_state(c->tree, t->name, p->partition, &state))
         return r;
-    r = survey_find_replica(c->survey, state.leader, t->name, p->partition);
+    int32_t id = state.leader == LEADER_NONE && state.isr->n == 1 ? state.isr->id[0] : state.leader;
+    r = survey_find_replica(c->survey, id, t->name, p->partition);
     leader_and_isr_clear(&state);
     return r && r->log_dir && !is_of_other_topic(r, t) ? r : NULL;
 }

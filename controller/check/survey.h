@@ -33,6 +33,7 @@ struct surveyed_replica {
     int32_t partition, broker;
     bool is_unknown; /* The broker has not told the next two. */
     bool leads;
+    bool is_idle;                      /* A hosted broker neither leads nor follows. */
     int32_t leader_epoch;              /* LEADER_EPOCH_NONE if it has accepted no state */
     int32_t cached_leader;             /* in a real broker's cache; LEADER_NONE if there is none, or if unknown */
     int32_t partition_epoch;           /* -1 if unknown */

@@ -34,6 +34,7 @@ static bool add_role(void *role_reading, const struct replica_view *view)
             survey_add_replica(reading->survey, reading->broker, view->topic->name, view->partition);
     r->is_unknown = view->role == REPLICA_OFFLINE;
     r->leads = view->role == REPLICA_LEADER;
+    r->is_idle = view->role == REPLICA_NONE;
     r->leader_epoch = view->leader_epoch;
     r->partition_epoch = view->partition_epoch;
     r->topic_czxid = view->topic_czxid;
