@@ -276,7 +276,8 @@ static void check_partition_roles(struct check *c, const char *topic_path, struc
         bool is_found = LOOK_AT(&l, directories);
         l.path = path;
         fact(&l, "dir", "%s", dir + 1);
-        is_found = is_found || (!only_directories && LOOK_AT(&l, states));
+        if (!only_directories && (!is_found || !p->has_state)) /* An election would take any replica for the ISR. */
+            is_found |= LOOK_AT(&l, states);
         c->role_findings += is_found;
         look_clear(&l);
     }

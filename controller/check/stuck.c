@@ -18,7 +18,30 @@ void start_brokers(struct look *l, const struct broker_ids *ids)
     }
 }
 
-/* Other rules report these brokers. A real one is probably restarting, so only hosted ones get a step. */
+/* A broker keeps the further partitions of an earlier topic of this name, or of an edited one, until it restarts. */
+static bool has_extra_partitions(struct look *l)
+{
+    const struct topic *t = l->thing;
+    bool found = false;
+    for (guint i = 0; !t->deleted && t->assignment->partitions->len > 0 && i < l->check->survey->brokers->len; i++) {
+        const struct surveyed_broker *b = l->check->survey->brokers->pdata[i];
+        if (GPOINTER_TO_UINT(g_hash_table_lookup(b->cached_sizes, t->name)) > t->assignment->partitions->len) {
+            found = found || fact(l, "broker", "%d", b->id);
+            add_step(l, STEP_ELECT, -1, ""); /* The controller may have them too. */
+            add_step(l, STEP_RESTART, b->id, "");
+        }
+    }
+    return found;
+}
+
+static const struct rule caches[] = {
+        {"partition-cache-leftover", CHECK_NOTE, COST_NOTHING, has_extra_partitions,
+                "the metadata cache of broker {broker} has more partitions than the topic; clients are told that they "
+                "exist",
+                .cures = {SEE_STEPS}},
+};
+
+/* Other rules report the stopped brokers. A real one is probably restarting, so only hosted ones get a step. */
 void check_waiting_work(struct check *c, const char *path, const struct topic *t)
 {
     struct look l;
@@ -29,6 +52,7 @@ void check_waiting_work(struct check *c, const char *path, const struct topic *t
         if (t->deleted || p->adding->n > 0 || p->removing->n > 0)
             start_brokers(&l, p->replicas);
     }
+    LOOK_AT(&l, caches);
     look_clear(&l);
 }
 

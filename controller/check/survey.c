@@ -159,6 +159,7 @@ static void free_broker(gpointer item)
     struct surveyed_broker *b = item;
     g_ptr_array_unref(b->log_dirs);
     g_ptr_array_unref(b->cached_topics);
+    g_hash_table_unref(b->cached_sizes);
     g_ptr_array_unref(b->unread_dirs);
     g_free(b);
 }
@@ -198,6 +199,7 @@ struct surveyed_broker *survey_add_broker(struct survey *s, int32_t id)
     *b = (struct surveyed_broker){.id = id,
             .log_dirs = check_log_dirs_new(),
             .cached_topics = g_ptr_array_new_with_free_func(g_free),
+            .cached_sizes = g_hash_table_new(g_str_hash, g_str_equal),
             .unread_dirs = g_ptr_array_new_with_free_func(g_free),
             .last_notification = -1};
     g_ptr_array_add(s->brokers, b);

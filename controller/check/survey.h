@@ -22,6 +22,7 @@ struct surveyed_broker {
     bool has_roles;           /* the survey has its replicas */
     /* The rest is known only of a hosted broker. */
     bool is_stopped, is_paused, has_offline_dir;
+    GHashTable *cached_sizes;  /* each of cached_topics -> its number of partitions */
     int64_t stop_zxid;         /* as in struct hosted_view */
     GPtrArray *unread_dirs;    /* char*: log dirs that have failed, or have no meta.properties */
     int64_t last_notification; /* it ignores numbers up to this one, and the mount gives such numbers; otherwise -1 */

@@ -153,7 +153,7 @@ static bool is_unusable(const struct finding *f)
 static void count_faults(const struct health_reading *r, const struct survey *survey, struct counted_faults *counted)
 {
     static const char *const leftovers[] = {"log-dir-leftover", "log-dir-stray", "topic-cache-leftover",
-            "topic-config-orphan", "delete-marker-left", "log-dir-undeleted", NULL};
+            "partition-cache-leftover", "topic-config-orphan", "delete-marker-left", "log-dir-undeleted", NULL};
     struct check_report *report = check_with_survey(r->file, survey, NULL);
     bool names_directory = false;
     counted->count = 0;

@@ -49,8 +49,11 @@ static bool add_role(void *role_reading, const struct replica_view *view)
 void hosted_survey_add_roles(struct survey *s, struct surveyed_broker *broker, const struct running_broker *b)
 {
     g_autoptr(GPtrArray) topics = metadata_cache_topics(broker_metadata(b->core));
-    for (guint i = 0; i < topics->len; i++)
+    for (guint i = 0; i < topics->len; i++) {
+        g_autoptr(GArray) partitions = metadata_cache_partitions(broker_metadata(b->core), topics->pdata[i]);
         g_ptr_array_add(broker->cached_topics, g_strdup(topics->pdata[i]));
+        g_hash_table_insert(broker->cached_sizes, broker->cached_topics->pdata[i], GUINT_TO_POINTER(partitions->len));
+    }
     broker->has_roles = broker_controller_id(b->core) >= 0;
     s->has_roles |= broker->has_roles;
     broker_each_replica(b->core, add_role, &(struct role_reading){s, broker->id});

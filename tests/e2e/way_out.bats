@@ -296,6 +296,17 @@ needs_person() {
     is_usable a
 }
 
+@test "no broker keeps a partition that only the earlier topic of a name had" {
+    start_kafkafs
+    removed a '{"0":[2],"1":[2]}'
+    elect
+    topic a '{"0":[2]}'
+    is "$(cd "$M/.state/brokers" && echo 1/metadata/a/*)" '1/metadata/a/0 1/metadata/a/1'
+    way_out
+    is "$(cd "$M/.state/brokers" && echo ?/metadata/a/*)" '1/metadata/a/0 2/metadata/a/0 3/metadata/a/0'
+    is_healthy
+}
+
 @test "the status and the check name the directory that a move is stuck behind" {
     start_kafkafs
     removed a '{"0":[2]}'
