@@ -77,6 +77,16 @@ static void start_broker(struct machine *n)
     run_until_quiet(n->sim, "after a broker's start");
 }
 
+/* The deletion of a directory that was removed takes its log dir offline, and the last one halts the broker. */
+static void restart_if_failed(struct machine *n)
+{
+    for (size_t i = 0; n->process != NULL && i < n->n_dirs; i++)
+        if (!broker_dir_online(n->process->broker, (int)i))
+            kill_broker(n);
+    if (n->process == NULL)
+        start_broker(n);
+}
+
 static void remove_some_leftovers(struct machine *n)
 {
     struct sim *s = n->sim;
@@ -146,8 +156,7 @@ void leftovers_run(struct sim *s)
             replace_topic(n);
         }
         for (int32_t id = 1; id <= s->profile.nodes; id++)
-            if (s->machines[id].process == NULL) /* It has halted at the deletion of a directory that was removed. */
-                start_broker(&s->machines[id]);
+            restart_if_failed(&s->machines[id]);
         way_out(s);
         for (int32_t id = 1; id <= s->profile.nodes && !s->failed; id++)
             check_broker(&s->machines[id], retention_ms);

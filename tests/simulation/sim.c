@@ -70,10 +70,10 @@ bool sim_run(uint64_t seed, bool verbose, struct sim_result *ret)
         heal(s);
     if (!s->failed && !way_out_is_needed(s)) /* Its election and restarts would hide a fault. */
         settled_check(s);
-    way_out(s);
-    if (!s->failed)
+    bool is_out = way_out(s);
+    if (!s->failed && is_out)
         settled_check(s);
-    if (!s->failed && seed % 4 == 0)
+    if (!s->failed && is_out && seed % 4 == 0)
         leftovers_run(s);
     bool good = !s->failed;
     *ret = (struct sim_result){.why = g_strdup(s->why), .digest = s->digest, .steps = s->steps, .count = s->count};

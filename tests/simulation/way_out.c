@@ -128,12 +128,14 @@ bool way_out_is_needed(struct sim *s)
         g_autofree char *topic = path_component(f->path, 2);
         is_needed |= f->has_steps && strcmp(f->rule, "log-dir-leftover") != 0 &&
                      (s->edited || (topic && is_name_reused(s, topic)));
+        /* As in Kafka, a broker that has heard of a new controller refuses the old one's word of a deletion. */
+        is_needed |= s->count.elections > 1 && strcmp(f->rule, "topic-cache-leftover") == 0;
     }
     check_report_free(r);
     return is_needed;
 }
 
-void way_out(struct sim *s)
+bool way_out(struct sim *s)
 {
     enum { ROUNDS = 3 }; /* as many as .state/repair has */
     for (int round = 0; !s->failed; round++) {
@@ -144,6 +146,12 @@ void way_out(struct sim *s)
                     ((struct finding *)r->findings->pdata[i])->words);
         for (guint i = 0; i < r->sequence->len; i++)
             sim_log(s, "step: %s", (char *)r->sequence->pdata[i]);
+        /* Only a person can choose a leader if an edit has left none that is known to have the messages. */
+        if (is_stuck && s->edited &&
+                strstr(r->sequence->pdata[0], "this needs a person: repair state-leader-stranger")) {
+            check_report_free(r);
+            return false;
+        }
         if (is_stuck && round == ROUNDS) {
             sim_fail(s, "still stuck after %d rounds, before the step: %s", ROUNDS, (char *)r->sequence->pdata[0]);
         } else if (is_stuck) {
@@ -158,4 +166,5 @@ void way_out(struct sim *s)
         if (!is_stuck)
             break;
     }
+    return true;
 }
