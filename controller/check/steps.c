@@ -13,9 +13,9 @@ struct sequence {
     char *set_aside; /* quoted; NULL unless the brokers are those of this mount */
 };
 
-#define FOREACH_STEP(step, s)                                                                                          \
-    for (const struct step *step = (const void *)(s)->steps->data;                                                     \
-            step < &g_array_index((s)->steps, struct step, (s)->steps->len); step++)
+#define FOREACH_STEP(each, s)                                                                                          \
+    for (const struct step *(each) = (const void *)(s)->steps->data;                                                   \
+            (each) < &g_array_index((s)->steps, struct step, (s)->steps->len); (each)++)
 
 static void clear_step(gpointer step)
 {
