@@ -99,7 +99,7 @@ address() {
     state=$(jq -c '.controller_epoch += 7' "$M/brokers/topics/future/partitions/0/state")
     printf %s "$state" >"$M/brokers/topics/future/partitions/0/state"
     run -1 "$KAFKAFS" --check --json "$C"
-    jq -r '.findings[] | select(.rule == "state-controller-epoch-high") | .cure[]' <<<"$output" >"$W/cure"
+    jq -r '(.findings[] | select(.rule == "state-controller-epoch-high") | .cure[]), .steps[]' <<<"$output" >"$W/cure"
     kill_kafka "$doomed"
     until_says "$survivor" leader future 1
     is "$(leader future 0)" "$doomed"

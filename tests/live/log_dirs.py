@@ -52,8 +52,8 @@ def a_clone_with_offsets_has_the_same_log_dirs_and_groups(c):
         equal(clone.sh(rows), c.sh(rows))
         if has_share_groups:
             find('^share and streams groups.*: workers$', report)
-            find('^groups that had members.*: workers$', report)
-            equal(clone.read('.state/groups/workers/members'), '')
+            members = "cut -d' ' -f1 .state/groups/workers/members | grep ."
+            equal(clone.sh(members), c.sh(members))
 
 
 @suite('log-dirs')

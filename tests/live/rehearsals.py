@@ -1,5 +1,5 @@
 """A property of clones with offsets. For random writes, a clone never counts fewer lost messages than its cluster, and
-stops whatever the cluster stops, unless its report has named the group. SEED selects the topics and the writes."""
+stops whatever the cluster stops. SEED selects the topics and the writes."""
 import math
 import os
 import random
@@ -97,12 +97,11 @@ def attempt(mount, file, line):
     return Outcome(True, find(r'^\S+ E[A-Z]+ .*', errors), None)
 
 
-def violations(writes, expected, clone, report):
-    named = find('^groups that had members.*: (.*)', report).split(', ')
+def violations(writes, expected, clone):
     found = []
     for write, real in zip(writes, expected):
         rehearsed = attempt(clone, *write)
-        passes_wrongly = real.is_stopped and not rehearsed.is_stopped and not any(name in real.text for name in named)
+        passes_wrongly = real.is_stopped and not rehearsed.is_stopped
         counts_fewer = None not in (real.lost, rehearsed.lost) and rehearsed.lost < real.lost
         if passes_wrongly or counts_fewer:
             found.append(f'{write}\n  cluster: {real.text}\n  clone:   {rehearsed.text}')
@@ -120,16 +119,16 @@ def a_clone_stops_what_its_cluster_stops_and_counts_no_fewer_lost_messages(c):
         with confirming(c):
             expected = [attempt(c, *write) for write in [*writes, last]]
         assert any(real.lost for real in expected) and not all(real.is_stopped for real in expected)
-        with clone_of(c, 'rehearsal', '--with-offsets') as (clone, report):
+        with clone_of(c, 'rehearsal', '--with-offsets') as (clone, _):
             bootstrap = clone.read('.state/bootstrap').strip()
             with clone.second_mount('client', f'kafka://{bootstrap}', 'confirm') as client:
-                equal('\n'.join(violations(writes, expected, client, report)), '')
-            equal('\n'.join(violations([*writes, last], expected, clone, report)), '')
+                equal('\n'.join(violations(writes, expected, client)), '')
+            equal('\n'.join(violations([*writes, last], expected, clone)), '')
         if 'recent' not in c.traits:  # Kafka 2 does not report the last write, which the control needs.
             return
         # As a control, this clone takes each last write for the time of all messages.
-        with clone_of(c, 'control', '--with-offsets', prepare='rm -r brokers/topics/*/staged/cloned') as (clone, report):
-            assert any('retention.ms' in text for text in violations(writes, expected, clone, report))
+        with clone_of(c, 'control', '--with-offsets', prepare='rm -r brokers/topics/*/staged/cloned') as (clone, _):
+            assert any('retention.ms' in text for text in violations(writes, expected, clone))
     finally:
         c.ask(f'leave {RUNNING} app')
         eventually(lambda: c.sh('for group in .state/groups/random*; do [ ! -e $group ] || rmdir $group; done'))

@@ -115,8 +115,8 @@ def a_delete_marker_is_removed_only_with_noguard(c):
     find('^(queued|started|ineligible)', c.read('.state/topics/stuck/deletion'))
     with c.mounted_with('noguard'):
         c.sh('rmdir admin/delete_topics/stuck')
-        equal(c.exists('admin/delete_topics/stuck'), c.kind == 'clone')  # a hosted controller keeps its marker
-        c.sh('mkdir -p admin/delete_topics/stuck')
+        equal(c.exists('admin/delete_topics/stuck'), False)
+        c.sh('mkdir admin/delete_topics/stuck')
     c.finish_deletions()
 
 
