@@ -1,30 +1,23 @@
 /* The plan that evens out replicas and preferred leaders. */
+#include <errno.h>
 #include "controller/plans/leveling.h"
 #include "controller/plans/warnings.h"
+#include "fs/base/explain.h"
 
-static int leave_stopped_brokers(struct replica_map *map)
+/* A broker that is down may only be restarting. Emptying it would copy all its data, so the user must ask for that. */
+static int require_running_brokers(const struct replica_map *map)
 {
-    for (uint32_t b = map->n_up; b < map->n_brokers; b++)
-        draft_warn(map->draft,
-                "broker %d is down, so the plan moves all its replicas (%u) away. If it will return, read the plan "
-                "again then",
-                map->brokers[b].id, map->brokers[b].replicas);
     if (map->n_up == map->n_brokers)
         return 0;
-    g_autoptr(GPtrArray) partitions = map_by_size(map);
-    for (guint i = 0; i < partitions->len; i++) {
-        struct map_partition *p = partitions->pdata[i];
-        for (uint32_t k = 0; k < p->n; k++) {
-            if (p->on[k] < map->n_up)
-                continue;
-            int err = map_place(map, p, k);
-            if (err == 0)
-                err = map_unpin(map, p);
-            if (err != 0)
-                return err;
-        }
-    }
-    return 0;
+    g_autoptr(GString) ids = g_string_new(NULL);
+    for (uint32_t b = map->n_up; b < map->n_brokers; b++)
+        g_string_append_printf(ids, "%s%d", ids->len > 0 ? "," : "", map->brokers[b].id);
+    bool is_one = map->n_brokers - map->n_up == 1;
+    return explain(EBUSY, &map->draft->why,
+            "%s %s %s down. Read the plan again when all brokers run, or move the replicas away with "
+            ".state/plans/drain/%s",
+            is_one ? "broker" : "brokers", ids->str, is_one ? "has replicas but is" : "have replicas but are",
+            ids->str);
 }
 
 /* Returns the position of the replica that should leave a shared rack, or NOBODY. It prefers the rack with the most
@@ -124,9 +117,9 @@ int balance_plan(struct draft *d)
     AUTO_MAP map;
     int err = map_read(&map, d, (struct map_scope){.skips_deleted = true});
     if (err == 0)
-        err = map_require_all_movable(&map);
+        err = require_running_brokers(&map);
     if (err == 0)
-        err = leave_stopped_brokers(&map);
+        err = map_require_all_movable(&map);
     if (err != 0)
         return err;
     const struct map_partition *crowded = spread_over_racks(&map);

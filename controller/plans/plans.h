@@ -26,7 +26,8 @@ char *draft_text(struct draft *d, bool election);
 GArray *drain_brokers(struct mirror *m);
 /* Moves all replicas of these brokers to the other usable brokers. */
 int drain_plan(struct draft *d, const struct broker_ids *brokers);
-/* Evens out the numbers of replicas, and of preferred leaders, as far as racks allow. */
+/* Evens out the numbers of replicas, and of preferred leaders, as far as racks allow. It fails while a broker with
+ * replicas is down. */
 int balance_plan(struct draft *d);
 /* Evens out the bytes, as far as racks and the sizes of partitions allow. It fails unless all sizes are known. */
 int balance_bytes_plan(struct draft *d);

@@ -77,7 +77,9 @@ host() {
     topic solo '{"0":[3]}'
     settle
     kill_broker 3
-    for plan in balance replicas/solo/2; do
+    refused "$EBUSY" cat "$PLANS/balance"
+    reason '.state/plans/drain/3'
+    for plan in drain/3 replicas/solo/2; do
         refused "$EBUSY" cat "$PLANS/$plan"
         reason 'solo-0 has no leader'
     done
@@ -85,13 +87,13 @@ host() {
     settle
     refused "$EBUSY" cat "$PLANS/replicas/solo/2"
     reason 'being deleted'
-    is "$(planned balance)" t-0:12
-    reason 'broker 3 is down'
-    grep 'leaves out the topics that are being deleted, such as solo' "$M/.state/errors"
-    echo 'cordoned.log.dirs=*' >>"$M/config/brokers/2"
-    refused "$EINVAL" cat "$PLANS/balance"
-    reason 't-0 has no spare broker'
-    echo '{"partitions":[{"topic":"t","partition":0,"replicas":[9]}]}' >"$M/admin/reassign_partitions"
+    refused "$EBUSY" cat "$PLANS/balance"
+    echo '{"partitions":[{"topic":"t","partition":0,"replicas":[1]}]}' >"$M/admin/reassign_partitions"
+    settle
+    is "$(planned balance)" ''
+    reason 'leaves out the topics that are being deleted, such as solo'
+    echo paused >"$M/.state/brokers/2/replication"
+    echo '{"partitions":[{"topic":"t","partition":0,"replicas":[2]}]}' >"$M/admin/reassign_partitions"
     settle
     for plan in balance replicas/t/1; do
         refused "$EBUSY" cat "$PLANS/$plan"

@@ -256,8 +256,8 @@ static inline unsigned replicas_in(const struct cluster *c, const struct partiti
     return set;
 }
 
-/* Kafka refuses a target that names a cordoned broker, so a balance leaves such a partition alone if it can. */
+/* Kafka refuses a target that names a cordoned broker, so a balance leaves such a partition alone. */
 static inline bool is_left_out(const struct cluster *c, const struct partition *p)
 {
-    return replicas_in(c, p, CORDONED) != 0 && replicas_in(c, p, DOWN) == 0;
+    return replicas_in(c, p, CORDONED) != 0;
 }

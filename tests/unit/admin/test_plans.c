@@ -213,8 +213,8 @@ static void balance_evens_out_any_cluster(void **state)
         struct cluster before = random_cluster();
         bool possible = true;
         EACH_PARTITION (p, &before)
-            possible &= is_left_out(&before, p) || count_in(&before, USABLE) >= p->n;
-        struct cluster after = expect(balance(&before), possible ? 0 : EINVAL);
+            possible &= replicas_in(&before, p, DOWN) == 0;
+        struct cluster after = expect(balance(&before), possible ? 0 : EBUSY);
         if (!possible)
             continue;
         for (int i = 0; i < before.n_partitions; i++) {
@@ -447,7 +447,7 @@ static void no_plan_fills_a_disk_while_another_has_room(void **state)
         o = balance(&before);
         if (o.err != 0)
             continue;
-        assert_true(assert_space(&before, &o, 0) == 0 || count_in(&before, DOWN) > 0);
+        assert_int_equal(assert_space(&before, &o, 0), 0);
         if (strstr(o.said, "disk") || strstr(o.said, "free space"))
             held_back++;
         else
@@ -547,8 +547,14 @@ static void balance_tells_what_stands_in_its_way(void **state)
     c.n_brokers = 2;
     expect_balance(&c, 0, "a move can wait * on broker 1 is not*");
     c.n_brokers = 3;
+    c.partitions[0].isr = c.partitions[1].isr = 3;
+    c.condition[2] = DOWN;
+    expect_balance(&c, 0, "");
     c.condition[1] = DOWN;
-    expect_balance(&c, 0, "broker 1 is down*(2)*");
+    expect_balance(&c, EBUSY, "broker 1 has replicas but is down*.state/plans/drain/1");
+    expect_with(&c, "/admin/delete_topics/t0", NULL, 0, "*being deleted, such as t0");
+    ADD(&c, 1, 2);
+    expect_balance(&c, EBUSY, "brokers 1,2 have replicas but are down*.state/plans/drain/1,2");
 
     c = (struct cluster){.n_brokers = 3, .rack = {1, 2, 2}};
     for (int i = 0; i < 6; i++)
