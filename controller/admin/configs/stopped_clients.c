@@ -214,22 +214,43 @@ static void check_minimum(const struct admin *a, const struct entity_update *u, 
 
 /* ---- min.insync.replicas of a new topic ---- */
 
-/* Returns how many replicas of a new partition get a running broker in the worst case. KRaft takes one broker from each
- * rack in turn, and uses a fenced one when a rack has no other left, even if other racks have running ones to spare. */
-static int64_t count_running_replicas(struct mirror *m, int64_t factor)
+/* Adds the cordons that the running brokers report to `space`. Returns the response of `broker`, or NULL. */
+static const struct DescribeLogDirsResponse *read_cordons(
+        struct query *q, const GArray *ids, int32_t broker, Space *space)
 {
+    g_autoptr(GPtrArray) requests = g_ptr_array_new();
+    const struct DescribeLogDirsResponse *own = NULL;
+    for (guint i = 0; q->kind.remote_brokers && i < ids->len; i++)
+        g_ptr_array_add(requests, broker_ask_log_dirs(q, g_array_index(ids, int32_t, i)));
+    for (guint i = 0; i < requests->len; i++) {
+        const struct DescribeLogDirsResponse *told = disk_space_receive(q, requests->pdata[i], space);
+        if (g_array_index(ids, int32_t, i) == broker)
+            own = told;
+    }
+    return own;
+}
+
+/* Returns how many replicas of a new partition get a running broker in the worst case. KRaft takes one broker from each
+ * rack in turn, and uses a fenced one when a rack has no other left, even if other racks have running ones to spare. It
+ * never takes a cordoned broker. Without a fenced broker, a cordon can only make Kafka refuse the topic. */
+static int64_t count_running_replicas(const struct admin *a, int64_t factor)
+{
+    struct mirror *m = a->mirror;
     g_autoptr(GArray) running = lookup_brokers(m), turns = g_array_new(FALSE, FALSE, sizeof(int32_t));
     g_autoptr(GPtrArray) registered = mirror_children(m, "/kraft/brokers");
     g_autoptr(GHashTable) used_of_rack = text_set_new();
     if (!registered || registered->len <= running->len)
         return MIN(factor, running->len);
+    g_autoptr(Space) space = space_new();
+    read_cordons(a->write->query, running, -1, space);
     for (int is_running = 1; is_running >= 0; is_running--) {
         for (guint i = 0; i < registered->len; i++) {
             g_autofree char *path = path_join("/kraft/brokers", registered->pdata[i]);
             g_autoptr(Bytes) data = lookup_data(m, path);
             cJSON *broker = json_document(data, NULL);
             const char *rack = cJSON_GetStringValue(cJSON_GetObjectItem(broker, "rack")) ?: "";
-            if (lookup_is_registered(m, (int32_t)number_of(registered->pdata[i])) == is_running) {
+            int32_t id = (int32_t)number_of(registered->pdata[i]);
+            if (lookup_is_registered(m, id) == is_running && !admin_is_cordoned(a, space, id)) {
                 int32_t used = GPOINTER_TO_INT(g_hash_table_lookup(used_of_rack, rack));
                 int32_t turn = 2 * used + is_running; /* In each round, the fenced brokers sort first. */
                 g_hash_table_insert(used_of_rack, g_strdup(rack), GINT_TO_POINTER(used + 1));
@@ -274,7 +295,7 @@ void warn_of_new_topic_minimum(
         factor = INT16_MAX;
     if (factor > 0 && minimum > factor)
         warn_of_minimum(a, minimum, op->name, /* has_all= */ true, plan);
-    int64_t running = reads_defaults ? count_running_replicas(a->mirror, factor) : factor;
+    int64_t running = reads_defaults ? count_running_replicas(a, factor) : factor;
     if (running >= factor)
         return;
     g_autoptr(GArray) down = minimum == 0 ? brokers_down(a->write->query) : NULL;
@@ -308,19 +329,9 @@ static bool lists_all_log_dirs(const char *value, const struct DescribeLogDirsRe
 /* Counts the other running brokers that take new replicas. Returns -1 unless `value` cordons all dirs of this one. */
 static int count_uncordoned_brokers(const struct admin *a, int32_t cordoned, const char *value)
 {
-    struct query *q = a->write->query;
     g_autoptr(GArray) ids = lookup_brokers(a->mirror);
-    g_autoptr(GPtrArray) requests = g_ptr_array_new();
     g_autoptr(Space) space = space_new();
-    const struct DescribeLogDirsResponse *own = NULL;
-    for (guint i = 0; q->kind.remote_brokers && i < ids->len; i++)
-        g_ptr_array_add(requests, broker_ask_log_dirs(q, g_array_index(ids, int32_t, i)));
-    for (guint i = 0; i < requests->len; i++) {
-        const struct DescribeLogDirsResponse *told = disk_space_receive(q, requests->pdata[i], space);
-        if (g_array_index(ids, int32_t, i) == cordoned)
-            own = told;
-    }
-    if (!lists_all_log_dirs(value, own))
+    if (!lists_all_log_dirs(value, read_cordons(a->write->query, ids, cordoned, space)))
         return -1;
     int open = 0;
     for (guint i = 0; i < ids->len; i++) {
