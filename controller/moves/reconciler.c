@@ -132,6 +132,9 @@ void reconciler_end_write(struct reconciler *r, struct move_write *w, enum txn_f
         update_queue(r, w);
     if (w->drops == DROP_ALWAYS || (w->drops == DROP_UNLESS_REFUSED && fate != TXN_NOT_COMMITTED))
         move_queue_remove_all(&r->queue);
+    if (w->cancellation.moves && (fate != TXN_NOT_COMMITTED || w->cancellation.is_carried_out))
+        takeover_after_cancel(r, &w->cancellation, now_ms);
+    cancellation_clear(&w->cancellation);
     pacer_wake(r, now_ms);
     if (w->drops != DROP_NOTHING || w->replaced->len > 0) /* The user may have given the awaited moves other targets. */
         g_array_set_size(r->awaited, 0);

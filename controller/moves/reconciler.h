@@ -134,6 +134,16 @@ void reconciler_retry(struct reconciler *r);
 /* Whether a write empties the queue, as a cancellation does. */
 enum queue_drop { DROP_NOTHING, DROP_UNLESS_REFUSED, DROP_ALWAYS };
 
+/* The moves that a write cancels, and their throttle as it was before. Afterwards, the mount that has set a rate may
+ * already have restored a standing one, which must stay. All members are NULL in any other write. */
+struct cancellation {
+    GArray *moves;       /* struct reassignment_entry */
+    GHashTable *topics;  /* The assignments, as a topic cache. */
+    GHashTable *lists;   /* An `all_lists` table (throttle.h). */
+    GHashTable *configs; /* Maps the path of each broker's config to its overrides, if they are known. */
+    bool is_carried_out; /* Kafka has got the cancels of `moves`, whatever becomes of the write. */
+};
+
 /* The changes that reconciler_end_write() applies for one write. The arrays and the set own their items. */
 struct move_write {
     GArray *replaced;     /* The partitions (struct reassignment_entry) whose queued move is dropped on success. */
@@ -141,6 +151,7 @@ struct move_write {
     GPtrArray *added;     /* The moves (struct waiting_move) that are queued on success. */
     GHashTable *reviewed; /* See struct reconciler. */
     enum queue_drop drops;
+    struct cancellation cancellation;
     bool in_doubt;      /* The write's moves may still start, although the tree does not show them. */
     GPtrArray *changes; /* The throttle's edits (struct throttle_change) in the write's transaction. */
 };

@@ -7,6 +7,7 @@ struct started_move {
     struct broker_ids *origin; /* The replicas before the move, or NULL until they have been read. */
     enum throttle_action action;
     bool taken_over;
+    bool is_cancelled;
     bool managed;      /* Its throttle is, or was, this mount's. */
     bool is_requested; /* The current write has added it. */
     int64_t late_ms;   /* Until then it may start, although the tree does not show it. */
@@ -64,9 +65,11 @@ void started_moves_add(struct started_moves *o, const char *topic, int32_t parti
     add(o, topic, partition, target)->is_requested = true;
 }
 
-void started_moves_take_over(struct started_moves *o, const struct reassignment_entry *e)
+void started_moves_take_over(struct started_moves *o, const struct reassignment_entry *e, bool is_cancelled)
 {
-    add(o, e->topic, e->partition, e->replicas)->taken_over = true;
+    struct started_move *m = add(o, e->topic, e->partition, e->replicas);
+    m->taken_over = true;
+    m->is_cancelled = is_cancelled;
 }
 
 enum move_owner started_moves_owner(
@@ -96,7 +99,7 @@ void started_moves_renew(struct started_moves *o)
     for (const GList *l = all; l; l = l->next) {
         struct started_move *m = l->data;
         m->action = THROTTLE_SET;
-        m->taken_over = false;
+        m->taken_over = m->is_cancelled = false;
     }
 }
 
@@ -186,8 +189,8 @@ GArray *started_moves_needs(struct started_moves *o, struct mirror *m, bool has_
             move->origin = broker_ids_without(p->replicas, p->adding);
         if (!move->origin)
             continue;
-        struct throttle_need need = {
-                move->topic, move->partition, move->origin, move->target, move->action, move->taken_over};
+        struct throttle_need need = {move->topic, move->partition, move->origin, move->target, move->action,
+                move->taken_over, move->is_cancelled};
         g_array_append_val(needs, need);
         move->action = THROTTLE_KEEP;
         move->managed |= has_rate || move->taken_over;

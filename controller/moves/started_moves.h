@@ -14,7 +14,7 @@ void started_moves_clear(struct started_moves *o);
  * request may be refused. */
 void started_moves_add(struct started_moves *o, const char *topic, int32_t partition, struct broker_ids *target);
 /* Adds a move whose throttle another client or an earlier mount has set. */
-void started_moves_take_over(struct started_moves *o, const struct reassignment_entry *e);
+void started_moves_take_over(struct started_moves *o, const struct reassignment_entry *e, bool is_cancelled);
 /* Call it after each write. The moves that started_moves_add() got during the write may start until `late_ms`, even if
  * the tree does not show them. */
 void started_moves_end_request(struct started_moves *o, int64_t late_ms);

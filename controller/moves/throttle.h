@@ -72,6 +72,7 @@ void throttle_note_others(struct reconciler *r, const GArray *others, GHashTable
  * name. */
 struct takeover {
     bool is_trial;        /* The caller sets this for a dry run, which changes nothing. */
+    bool cancels;         /* The moves are being cancelled, so the throttle is only to be removed. */
     bool has_adopted;     /* A throttle of an earlier attempt was found. */
     bool has_unthrottled; /* The plan has a move that has not begun, and for which no throttle was found. */
     GHashTable *brokers;  /* The set of the brokers whose rate is new to the ledger. */
@@ -82,3 +83,10 @@ struct takeover {
 bool takeover_is_possible(const struct reconciler *r, const GArray *plan);
 void takeover_run(struct reconciler *r, const GArray *plan, GHashTable *all_lists, struct takeover *t);
 void takeover_clear(struct takeover *t);
+
+/* Finds the throttle that the cancellation would remove, and changes nothing. */
+void takeover_before_cancel(struct reconciler *r, const struct cancellation *c, struct takeover *t);
+/* Makes that throttle this mount's, so that the next cleanup removes it. A move that still runs keeps it until its
+ * end. */
+void takeover_after_cancel(struct reconciler *r, const struct cancellation *c, int64_t now_ms);
+void cancellation_clear(struct cancellation *c);

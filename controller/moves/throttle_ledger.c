@@ -203,7 +203,7 @@ void throttle_ledger_need(struct throttle_ledger *l, int64_t rate, const GArray 
     for (guint i = 0; i < needs->len; i++) {
         const struct throttle_need *n = &g_array_index(needs, struct throttle_need, i);
         if (rate > 0 || n->taken_over)
-            need_move(l, n, rate > 0 ? text : NULL);
+            need_move(l, n, rate > 0 && !n->is_cancelled ? text : NULL);
     }
     g_hash_table_foreach_remove(l->entities, is_idle, NULL);
 }

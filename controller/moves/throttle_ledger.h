@@ -43,7 +43,8 @@ struct throttle_need {
     int32_t partition;
     const struct broker_ids *origin, *target;
     enum throttle_action action;
-    bool taken_over; /* If this mount has no rate, the move keeps the throttle that it already has. */
+    bool taken_over;   /* If this mount has no rate, the move keeps the throttle that it already has. */
+    bool is_cancelled; /* It was taken over only to remove its throttle, so it never gets this mount's rate. */
 };
 /* Replaces all needs (struct throttle_need). If `rate` is 0, no throttle is set. */
 void throttle_ledger_need(struct throttle_ledger *l, int64_t rate, const GArray *needs);

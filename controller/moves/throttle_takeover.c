@@ -1,4 +1,4 @@
-/* Finds the traces that an earlier attempt at a plan has left in the configs. */
+/* Finds the traces that an earlier attempt at a plan has left in the configs, and those of cancelled moves. */
 #include "controller/moves/throttle.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
@@ -104,7 +104,8 @@ static bool adopt_move(struct reconciler *r, struct takeover *t, const struct re
     bool lists_all = trace.lists_all[THROTTLE_LEADER] || trace.lists_all[THROTTLE_FOLLOWER];
     enum move_owner owner = started_moves_owner(&r->started, e->topic, e->partition, e->replicas);
     /* Under `*`, the lists say nothing about a single move. */
-    bool is_throttled = lists_all && (runs ? p->adding->n > 0 && owner == MOVE_OF_OTHER : is_unbegun && !has_rate);
+    bool is_foreign = t->cancels ? owner != MOVE_WITH_OUR_THROTTLE : owner == MOVE_OF_OTHER;
+    bool is_throttled = lists_all && (runs ? p->adding->n > 0 && is_foreign : is_unbegun && !has_rate);
     bool has_items = runs ? owner != MOVE_WITH_OUR_THROTTLE : describes_move(&trace, e->replicas);
     for (int side = 0; has_items && side < THROTTLE_SIDES; side++)
         is_throttled |= adopt_items(r, t, e, side, trace.listed[side]);
@@ -116,8 +117,8 @@ static bool adopt_move(struct reconciler *r, struct takeover *t, const struct re
         adopt_rates(r, t, p->replicas);
         adopt_rates(r, t, e->replicas);
     }
-    if (!t->is_trial && (runs || (is_unbegun && !has_rate)))
-        started_moves_take_over(&r->started, e);
+    if (!t->is_trial && !t->cancels && (runs || (is_unbegun && !has_rate)))
+        started_moves_take_over(&r->started, e, /* is_cancelled= */ false);
     return true;
 }
 
@@ -167,4 +168,47 @@ void takeover_clear(struct takeover *t)
 {
     g_hash_table_unref(t->brokers);
     g_hash_table_unref(t->unread);
+}
+
+/* ---- cancelled moves ---- */
+
+static void adopt_cancelled(struct reconciler *r, const struct cancellation *c, struct takeover *t)
+{
+    g_autoptr(GHashTable) topics = topic_cache_new();
+    t->cancels = true;
+    t->brokers = g_hash_table_new(NULL, NULL);
+    t->unread = g_hash_table_new(g_str_hash, g_str_equal);
+    for (guint i = 0; i < c->moves->len; i++) {
+        const struct reassignment_entry *e = &g_array_index(c->moves, struct reassignment_entry, i);
+        const struct partition_assignment *before = partition_of(r, c->topics, e), *now = partition_of(r, topics, e);
+        struct throttle_lists *lists = g_hash_table_lookup(c->lists, e->topic);
+        if (!lists)
+            g_hash_table_add(t->unread, e->topic);
+        else if (adopt_move(r, t, e, before, lists) && !t->is_trial && now && is_running(now, e))
+            started_moves_take_over(&r->started, e, /* is_cancelled= */ true);
+    }
+}
+
+void takeover_before_cancel(struct reconciler *r, const struct cancellation *c, struct takeover *t)
+{
+    t->is_trial = true;
+    adopt_cancelled(r, c, t);
+}
+
+void takeover_after_cancel(struct reconciler *r, const struct cancellation *c, int64_t now_ms)
+{
+    __attribute__((cleanup(takeover_clear))) struct takeover t = {0};
+    adopt_cancelled(r, c, &t);
+    GHashTableIter it;
+    g_hash_table_iter_init(&it, c->configs);
+    for (void *path, *config; g_hash_table_iter_next(&it, &path, &config);)
+        throttle_ledger_observe(r->ledger, path, (struct throttle_reading){config, ""}, now_ms);
+}
+
+void cancellation_clear(struct cancellation *c)
+{
+    g_clear_pointer(&c->moves, g_array_unref);
+    g_clear_pointer(&c->topics, g_hash_table_unref);
+    g_clear_pointer(&c->lists, g_hash_table_unref);
+    g_clear_pointer(&c->configs, g_hash_table_unref);
 }

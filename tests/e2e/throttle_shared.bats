@@ -172,3 +172,15 @@ by_hand() {
     rm "$PLAN"
     grep 'cancels moves that this mount did not start: t-1$' .state/errors
 }
+
+@test "a cancel removes a throttle that was set by hand, also on a hosted cluster, and its undo has that rate" {
+    by_hand
+    apply 0:3
+    rm "$PLAN"
+    settle
+    grep -x 'reassign 700 .*' .state/undo
+    is "$(configs)" '2 leader.rate=700 t follower.replicas=1:2,2:3 leader.replicas=1:1,2:1'
+    other "apply 2:3; echo $LEADER.rate=700 >config/brokers/3"
+    other "rm $PLAN"
+    is "$(configs)" '2 leader.rate=700 t follower.replicas=1:2 leader.replicas=1:1'
+}

@@ -152,6 +152,23 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         admin_refuse_cordoned(a, b->entries, b->facts.space, plan);
     if (cancels && plan->type == PLAN_TXN)
         warn_of_others_moves(a, b, plan);
+    if (cancels && b->write && plan->type == PLAN_TXN)
+        mover_prepare_cancel(a, b->entries, b->topics, plan);
+}
+
+/* Returns the throttle for moving back. If this mount has none, cancelled moves get the lowest rate that they had. */
+static struct throttle_rate rate_for_undo(const struct admin *a, const struct batch *b)
+{
+    struct throttle_rate own = mover_limits(a->mover).rate, lowest = own, rate;
+    GHashTable *configs = b->write && own.bytes == 0 ? b->write->cancellation.configs : NULL;
+    g_autoptr(GList) all = configs ? g_hash_table_get_values(configs) : NULL;
+    for (const GList *l = all; l; l = l->next)
+        for (int side = 0; side < THROTTLE_SIDES; side++) {
+            const char *text = g_hash_table_lookup(l->data, throttle_rate_keys[side]);
+            if (text && throttle_rate_parse(text, &rate, NULL) == 0 && (lowest.bytes == 0 || rate.bytes < lowest.bytes))
+                lowest = rate;
+        }
+    return lowest;
 }
 
 static void undo(const struct admin *a, void *state, struct plan *plan)
@@ -187,7 +204,8 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
     g_autofree char *command = undo_write_command(line, strlen(line), ">", "admin/reassign_partitions");
     plan->record->kind = UNDO_MOVES;
     const struct move_limits limits = mover_limits(a->mover);
-    g_string_append_printf(script, "reassign %s ", limits.rate.bytes > 0 ? limits.rate.word : "\"$late_throttle\"");
+    const struct throttle_rate rate = rate_for_undo(a, b);
+    g_string_append_printf(script, "reassign %s ", rate.bytes > 0 ? rate.word : "\"$late_throttle\"");
     if (limits.max_moves > 0)
         g_string_append_printf(script, "%d\n", limits.max_moves);
     else
@@ -356,6 +374,18 @@ static void drop_waiting(const struct admin *a, const struct batch *b, struct pl
             plan->reason ? plan->reason : g_strerror(plan->err), b->waiting->len);
 }
 
+/* Kafka can refuse the cancel of some partitions. The others lose their throttle all the same. */
+static void note_partial_cancel(struct cancellation *c, const struct record *record)
+{
+    c->is_carried_out = record->applied || record->in_doubt;
+    for (guint i = c->moves->len; !record->in_doubt && i-- > 0;) {
+        const struct reassignment_entry *e = &g_array_index(c->moves, struct reassignment_entry, i);
+        g_autofree char *name = partition_name(e->topic, e->partition);
+        if (!g_hash_table_contains(record->done, name))
+            g_array_remove_index_fast(c->moves, i);
+    }
+}
+
 #define AUTO_BATCH __attribute__((cleanup(batch_clear))) struct batch
 
 void admin_reassign(const struct admin *a, const GArray *entries, struct plan *ret)
@@ -366,6 +396,8 @@ void admin_reassign(const struct admin *a, const GArray *entries, struct plan *r
     run_batch(a, &b, ret);
     if (b.write && b.kind == BATCH_CANCEL)
         drop_waiting(a, &b, ret);
+    if (b.write && b.write->cancellation.moves && ret->type == PLAN_REFUSE && ret->record)
+        note_partial_cancel(&b.write->cancellation, ret->record);
 }
 
 void admin_reassign_at_once(const struct admin *a, const GArray *entries, struct plan *ret)

@@ -175,7 +175,7 @@ static void start_move(struct world *w, int i, bool faults)
     struct throttle_need *m = &w->moves[i];
     end_move(m);
     *m = (struct throttle_need){i < PARTITIONS ? "a" : "b", i % PARTITIONS, broker_ids_new(&from, 1),
-            broker_ids_new(&to, 1), THROTTLE_START, false};
+            broker_ids_new(&to, 1), THROTTLE_START, false, false};
     write_all(w, faults);
     if (!faults && w->rate > 0 && from != to) {
         assert_listed(w, m, 0, from);
@@ -262,7 +262,7 @@ static void a_new_topic_of_the_same_name_keeps_its_list(void **state)
     g_autoptr(BrokerIds) from = broker_ids_new((int32_t[]){1}, 1), to = broker_ids_new((int32_t[]){2}, 1);
     g_autoptr(GArray) needs = g_array_new(FALSE, FALSE, sizeof(struct throttle_need));
     g_autoptr(GHashTable) config = config_pairs(NULL);
-    g_array_append_vals(needs, &(struct throttle_need){"a", 0, from, to, THROTTLE_START, false}, 1);
+    g_array_append_vals(needs, &(struct throttle_need){"a", 0, from, to, THROTTLE_START, false, false}, 1);
     throttle_ledger_need(l, 1, needs);
     throttle_change_free(throttle_ledger_change(l, paths[0], (struct throttle_reading){config, "old"}));
     edit(&config, 0, CONFIG_SET, keys[0][0], "0:1");

@@ -60,7 +60,7 @@ static void tidy(struct world *w, int i, enum throttle_action action)
     if (w->mounts[1 - i].moves && !w->is_blind)
         g_hash_table_insert(uses, GINT_TO_POINTER(2), GINT_TO_POINTER(THROTTLE_USED));
     if (m->moves)
-        g_array_append_vals(needs, &(struct throttle_need){"t", 0, from, to, action, false}, 1);
+        g_array_append_vals(needs, &(struct throttle_need){"t", 0, from, to, action, false, false}, 1);
     throttle_ledger_share(m->ledger, uses);
     throttle_ledger_need(m->ledger, m->rate, needs);
     g_autoptr(GPtrArray) pending = throttle_ledger_pending(m->ledger, THROTTLE_WATCHED);

@@ -106,6 +106,9 @@ const struct reconciler *mover_state(const struct mover *m);
 /* Makes this mount the owner of the running moves of `entries` (struct reassignment_entry), and of any throttle that an
  * earlier attempt has left. With `is_trial`, it only adds the warnings. Returns whether there is such a throttle. */
 bool mover_take_over(const struct admin *a, const GArray *entries, bool is_trial, struct plan *plan);
+/* Notes in the write which throttle the cancel of `entries` removes, and warns of it. `topics` is a topic cache with
+ * the assignments before the cancel. Nothing is removed unless the cancel takes effect. */
+void mover_prepare_cancel(const struct admin *a, const GArray *entries, GHashTable *topics, struct plan *plan);
 /* Warns if `rate` for the `own` moves (struct reassignment_entry) replaces that of another client's running move. */
 void mover_warn_of_shared_rates(const struct admin *a, const GArray *own, struct throttle_rate rate, struct plan *plan);
 /* Sets the throttle of `moves` (struct move) that are about to be requested. It may make the plan a refusal. */

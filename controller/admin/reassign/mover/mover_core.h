@@ -74,7 +74,9 @@ void mover_join_with_semaphore(const struct admin *a, struct plan *plan);
 
 /* Returns a map from each topic of `moves` to its throttled replicas (struct throttle_lists), if they are known. */
 GHashTable *mover_read_lists(struct query *q, const GArray *moves);
-void mover_warn_of_takeover(const struct admin *a, const struct takeover *t, struct plan *plan);
+/* Reads the rates that `t` adopts, and warns of them. `configs` is as in struct cancellation, and may be NULL. */
+void mover_warn_of_takeover(
+        const struct admin *a, struct query *q, const struct takeover *t, GHashTable *configs, struct plan *plan);
 /* Warns how a new rate does or does not affect the running moves of other clients. */
 void mover_warn_of_others(
         const struct admin *a, const struct other_moves *others, struct throttle_rate rate, struct plan *plan);

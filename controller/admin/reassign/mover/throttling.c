@@ -1,4 +1,5 @@
-/* Updates the throttle when a user sets a new rate, starts moves, or takes over the moves of an earlier mount. */
+/* Updates the throttle when a user sets a new rate, starts or cancels moves, or takes over those of an earlier mount.
+ */
 #include <errno.h>
 #include <string.h>
 #include "controller/admin/reassign/mover/mover_core.h"
@@ -8,7 +9,7 @@
 
 enum {
     MOVES_MS = 8000,  /* Setting the throttle must leave this much of a write's time for starting the moves. */
-    OTHERS_MS = 3000, /* The timeout for reading other clients' moves only to warn of them. */
+    OTHERS_MS = 3000, /* The timeout for reading other clients' moves and throttles if a write can do without. */
 };
 
 static int64_t deadline_of(const struct admin *a)
@@ -204,6 +205,31 @@ bool mover_take_over(const struct admin *a, const GArray *entries, bool is_trial
     pthread_mutex_lock(&m->lock);
     takeover_run(&m->state, entries, lists, &t);
     pthread_mutex_unlock(&m->lock);
-    mover_warn_of_takeover(a, &t, plan);
+    mover_warn_of_takeover(a, a->write->query, &t, NULL, plan);
     return t.has_adopted;
+}
+
+/* The reads have a deadline of their own, because a hanging broker is a common reason to cancel a move. */
+void mover_prepare_cancel(const struct admin *a, const GArray *entries, GHashTable *topics, struct plan *plan)
+{
+    struct mover *m = a->mover;
+    struct cancellation *c = &m->write.cancellation;
+    cancellation_clear(c);
+    c->moves = reassignment_list_new();
+    c->topics = g_hash_table_ref(topics);
+    c->configs = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, (GDestroyNotify)g_hash_table_unref);
+    for (guint i = 0; i < entries->len; i++) {
+        const struct reassignment_entry *e = &g_array_index(entries, struct reassignment_entry, i);
+        if (!e->why && topic_cache_partition(topics, a->mirror, e->topic, e->partition, NULL) &&
+                started_moves_owner(&m->state.started, e->topic, e->partition, e->replicas) != MOVE_WITH_OUR_THROTTLE)
+            reassignment_add(c->moves, e->topic, e->partition, e->replicas);
+    }
+    AUTO_QUERY q;
+    mover_begin_query(m, MIN(deadline_of(a) - MOVES_MS, monotonic_ms() + OTHERS_MS), &q);
+    c->lists = mover_read_lists(&q, c->moves);
+    __attribute__((cleanup(takeover_clear))) struct takeover t = {0};
+    pthread_mutex_lock(&m->lock);
+    takeover_before_cancel(&m->state, c, &t);
+    pthread_mutex_unlock(&m->lock);
+    mover_warn_of_takeover(a, &q, &t, c->configs, plan);
 }

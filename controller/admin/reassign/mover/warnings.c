@@ -22,8 +22,9 @@ static void add_broker(GHashTable *by_rate, const char *rate, int32_t broker)
     g_ptr_array_add(g_hash_table_lookup(by_rate, rate), g_strdup_printf("%d", broker));
 }
 
-/* Maps each rate that one of the `brokers` (a set) has now to the ids (char *) of the brokers that have it. */
-static GHashTable *read_rates(struct query *q, GHashTable *brokers)
+/* Maps each rate that one of the `brokers` (a set) has now to the ids (char *) of the brokers that have it. Unless
+ * `configs` is NULL, it gets each config that could be read, by its path. */
+static GHashTable *read_rates(struct query *q, GHashTable *brokers, GHashTable *configs)
 {
     g_autoptr(GArray) ids = ids_sorted_keys(brokers);
     GHashTable *by_rate = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, (GDestroyNotify)g_ptr_array_unref);
@@ -37,6 +38,8 @@ static GHashTable *read_rates(struct query *q, GHashTable *brokers)
             add_broker(by_rate, UNKNOWN_RATE, id);
             continue;
         }
+        if (configs)
+            g_hash_table_insert(configs, g_strdup(path), g_hash_table_ref(config));
         const char *leader = g_hash_table_lookup(config, throttle_rate_keys[THROTTLE_LEADER]);
         const char *follower = g_hash_table_lookup(config, throttle_rate_keys[THROTTLE_FOLLOWER]);
         if (leader)
@@ -49,13 +52,14 @@ static GHashTable *read_rates(struct query *q, GHashTable *brokers)
 
 /* Warns of each broker rate that this mount takes over and will remove. The warning names the rate, because it may have
  * replaced an operator's own, which is then recorded only in the earlier mount's log. */
-void mover_warn_of_takeover(const struct admin *a, const struct takeover *t, struct plan *plan)
+void mover_warn_of_takeover(
+        const struct admin *a, struct query *q, const struct takeover *t, GHashTable *configs, struct plan *plan)
 {
     g_autoptr(GPtrArray) unread = text_sorted_keys(t->unread);
     for (guint i = 0; i < unread->len; i++)
-        plan_warn(plan, "the config of topic %s cannot be read, so a throttle of its moves is not taken over",
-                (char *)unread->pdata[i]);
-    g_autoptr(GHashTable) by_rate = read_rates(a->write->query, t->brokers);
+        plan_warn(plan, "the config of topic %s cannot be read, so a throttle of its moves is not %s",
+                (char *)unread->pdata[i], t->cancels ? "removed" : "taken over");
+    g_autoptr(GHashTable) by_rate = read_rates(q, t->brokers, configs);
     g_autoptr(GPtrArray) rates = text_sorted_keys(by_rate);
     for (guint i = 0; i < rates->len; i++) {
         const GPtrArray *brokers = g_hash_table_lookup(by_rate, rates->pdata[i]);
@@ -67,9 +71,9 @@ void mover_warn_of_takeover(const struct admin *a, const struct takeover *t, str
             continue;
         }
         plan_warn(plan,
-                "this mount takes over the throttle of the plan. When no throttled move needs it, it removes the rate "
+                "this mount takes over the throttle of the %s. When no throttled move needs it, it removes the rate "
                 "%s from broker%s %s",
-                text_clip(rates->pdata[i]), brokers->len > 1 ? "s" : "", list);
+                t->cancels ? "cancelled moves" : "plan", text_clip(rates->pdata[i]), brokers->len > 1 ? "s" : "", list);
     }
     if (t->has_adopted && t->has_unthrottled && a->mover->state.limits.rate.bytes == 0)
         plan_warn(plan, "the plan had a throttle, but its other moves start without one. To set one, write %s",
@@ -147,7 +151,7 @@ void mover_warn_of_shared_rates(const struct admin *a, const GArray *own, struct
         return;
     g_autoptr(GHashTable) shared = g_hash_table_new(NULL, NULL);
     g_autoptr(GPtrArray) affected = find_affected(a->write->query, own, others, shared);
-    g_autoptr(GHashTable) by_rate = read_rates(a->write->query, shared);
+    g_autoptr(GHashTable) by_rate = read_rates(a->write->query, shared, NULL);
     g_autofree char *value = g_strdup_printf("%" PRId64, rate.bytes), *ours = describe_rate(value);
     g_hash_table_remove(by_rate, value);
     g_autoptr(GPtrArray) rates = text_sorted_keys(by_rate);
