@@ -130,6 +130,7 @@ static int load_scope(struct reader *r, const struct scope *scope, char **ret_wh
     g_autoptr(GPtrArray) first = g_ptr_array_new_with_free_func(part_free), others = g_ptr_array_new();
     bool has_all = scope->parts & (SCOPE_TOPICS | SCOPE_TOPIC_NAMES);
     bool needs_offsets_topic = !has_all && (scope->parts & SCOPE_OFFSETS_TOPIC);
+    r->needs_probe = needs_offsets_topic || scope->topics;
     r->skips_configs = !(scope->parts & SCOPE_TOPIC_CONFIGS);
     r->wants_names = scope->parts == SCOPE_TOPIC_NAMES && !scope->topics;
     if (has_all) /* The part of the configs lists the topics too, and needs no moves. */

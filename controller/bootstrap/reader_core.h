@@ -23,6 +23,7 @@ struct reader {
     GHashTable *vanished;  /* the topics (a set) that their last DescribeConfigs did not find */
     struct ages *ages;
     GPtrArray *just_read;      /* the paths for `ages`, which gets them when the mirror shows their values */
+    bool needs_probe;          /* the server may create a topic that a read names (client/auto_creation.h) */
     bool hides_topics;         /* as probe_topic_access() last found */
     bool controller_is_silent; /* when it was last asked */
     bool skips_configs;        /* The scope needs no config of a topic that it does not name. */

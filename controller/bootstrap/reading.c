@@ -141,6 +141,10 @@ static void publish_part(struct reader *r, int64_t sent_ms)
 
 static void send_parts(struct batch *b)
 {
+    if (b->reader->needs_probe) {
+        g_autoptr(Request) probe = access_probe_request(b->reader->config.mirror);
+        b->reader->needs_probe = !connection_call(&b->reader->connection, probe, SMALL_TIMEOUT_MS);
+    }
     for (guint i = 0; i < b->n; i++)
         if (!b->parts[i].sent)
             send_part(b->reader, &b->parts[i]);

@@ -105,6 +105,20 @@ END
     is "$(ls "$H/brokers/topics") $(ls "$M/brokers/topics")" '_kafkafs-access-probe _kafkafs-access-probe'
 }
 
+@test "on such a server, --cat creates no topic of a mistyped path, whether the probe exists or not" {
+    touch "$P/create.Metadata"
+    for path in brokers/topics/typo/.data config/topics/typo .state/topics/typo/offsets; do
+        for attempt in first second; do
+            run -1 "$KAFKAFS" --cat "$C" "$path"
+            M=$H settle
+            is "$(ls "$H/brokers/topics" | xargs)" '_kafkafs-access-probe t' "the $attempt --cat of $path"
+        done
+        M=$H delete_topic _kafkafs-access-probe
+        M=$H settle
+    done
+    "$KAFKAFS" --cat "$C" brokers/topics/t/.data | grep partitions
+}
+
 @test "a Kafka that is too old for a change points to zk://" {
     echo ApiVersions Metadata DescribeConfigs >"$P/only.ApiVersions"
     start_kafkafs -o write,refresh=0
