@@ -118,9 +118,11 @@ times_are_bounds() {
     confirm "$ID"
     held '*billing can skip up to 500 messages*' "echo 'orders 0 $BEFORE' >>.state/groups/billing/offsets"
     confirm "$ID"
+    held '*billing*' "echo 'orders 0 latest' >>.state/groups/billing/offsets"
+    confirm "$ID"
     held '*deletes up to 500 messages of 1050*is a guess*' "echo 'orders 0 $BEFORE' >.state/admin/delete_records"
     confirm "$ID"
-    is "$(<.state/groups/billing/offsets) $(head -n 1 .state/topics/orders/offsets | cut -d' ' -f3)" 'orders 0 0 500 500 0'
+    is "$(<.state/groups/billing/offsets) $(head -n 1 .state/topics/orders/offsets | cut -d' ' -f3)" 'orders 0 500 500 0 0'
 }
 clone_without_retention() {
     there 'echo retention.ms=-1 >>config/topics/orders'
@@ -140,6 +142,14 @@ clone_without_retention() {
     BEFORE=$BEFORE EPERM=$EPERM XDG_STATE_HOME=$W/state \
         "$KAFKAFS" -o confirm --run "kafka://$(<.state/bootstrap)" -- bash -ec times_are_bounds
     reason 'a client has looked up an offset by time, and the answer is a guess'
+}
+
+@test "the guard of delete_records takes a guessed time for the partition's end" {
+    clone_without_retention -o guard
+    refused "$EBUSY" put_line .state/admin/delete_records "orders 0 $BEFORE"
+    reason 'billing has not read up to 400 of these messages'
+    echo 'orders 0 latest' >>.state/groups/billing/offsets
+    echo "orders 0 $BEFORE" >.state/admin/delete_records
 }
 
 @test "a time after the last write is exact, and so is one that was staged by hand" {

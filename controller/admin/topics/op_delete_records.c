@@ -62,7 +62,8 @@ static void check_group_has_read(struct query *q, struct group *g, const struct 
     const struct group_partition *p = group_find_offset(g, t->topic, t->partition);
     int64_t committed = p ? p->committed : UNKNOWN;
     bool valid = committed >= 0 && (committed <= t->end || t->uncounted);
-    if (t->offset <= t->start || (valid && committed >= t->offset))
+    int64_t new_start = target_highest(t);
+    if (new_start <= t->start || (valid && committed >= new_start))
         return;
     /* Allow the deletion if a share group has processed every message, although its start offset can stay behind. Its
      * lag was read after the partition's end, so a lag of 0 includes the messages to be deleted. */
@@ -74,7 +75,7 @@ static void check_group_has_read(struct query *q, struct group *g, const struct 
             "-o noguard. The count includes transaction markers, which some consumers never commit: then delete only "
             "up to "
             "the group's offset. To see its offsets: cat %s",
-            g->name, t->offset - (valid ? MAX(committed, t->start) : t->start), target_name(q, t), file);
+            g->name, new_start - (valid ? MAX(committed, t->start) : t->start), target_name(q, t), file);
 }
 
 static void guard(const struct admin *a, void *state, struct plan *plan)
