@@ -6,6 +6,7 @@
 
 #define BLANKS " \t\r"
 #define SPECIAL "*?[\\"
+#define QUOTES "\"'`"
 
 struct line {
     char *rule, *subject;
@@ -176,6 +177,9 @@ IgnoreList *ignore_parse(const char *text, char **ret_why)
     for (unsigned number = 1; *text; number++, text += length_with_newline(text)) {
         struct line *l = g_new0(struct line, 1);
         enum line_type type = parse_line(text, l);
+        if (type == LINE_OF_RULE && strchr(QUOTES, *l->subject) && !warning)
+            warning = g_strdup_printf(
+                    "line %u: the quotes of %.80s count as part of the name, so leave them out", number, l->subject);
         if (type == LINE_OF_RULE) {
             g_ptr_array_add(list->lines, l);
             index_line(list, l);
@@ -218,7 +222,7 @@ struct ignore_limits ignore_find(const IgnoreList *list, const char *rule, const
 
 char *ignore_line(const char *rule, const char *subject)
 {
-    g_autofree char *quoted = to_ascii(subject, strlen(subject), SPECIAL);
+    g_autofree char *quoted = to_ascii(subject, strlen(subject), SPECIAL QUOTES);
     return g_strconcat(rule, " ", quoted, NULL);
 }
 

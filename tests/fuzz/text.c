@@ -44,8 +44,8 @@ static void health_patterns(const char *text)
         ignore_find(patterns, "group-stopped", "batch");
     ignore_blank_lines(blanked);
     g_autoptr(IgnoreList) left = ignore_parse(blanked, &why_blanked);
-    FUZZ_CHECK(
-            g_strcmp0(why, why_blanked) == 0 && (!left || !ignore_find(left, "group-stopped", "batch").is_unlimited));
+    FUZZ_CHECK(patterns ? left && !ignore_find(left, "group-stopped", "batch").is_unlimited
+                        : g_strcmp0(why, why_blanked) == 0);
 }
 
 /* The table encodes spaces and slashes, so a subject has none. */

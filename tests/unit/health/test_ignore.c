@@ -60,9 +60,21 @@ static void test_an_unknown_rule_only_warns(void **state)
     assert_true(ignore_find(patterns, "disk-full", "1").is_unlimited);
 }
 
+static void test_a_quoted_subject_warns(void **state)
+{
+    static const char *const texts[] = {"* a\n* \"batch\"", "* a\n* 'night-*' 1d", "* a\n* `batch`"};
+    for (size_t i = 0; i < G_N_ELEMENTS(texts); i++) {
+        g_autofree char *why = NULL;
+        g_autoptr(IgnoreList) patterns = ignore_parse(texts[i], &why);
+        assert_true(g_str_has_prefix(why, "line 2: the quotes of "));
+        assert_true(ignore_find(patterns, "group-stopped", "a").is_unlimited);
+    }
+    assert_true(ignores("* it's", "it's"));
+}
+
 static void test_a_suggested_line_ignores_only_its_subject(void **state)
 {
-    static const char *const subjects[] = {"*", "?", "[a]", "\\a", "#a", "é", "a%20b"};
+    static const char *const subjects[] = {"*", "?", "[a]", "\\a", "#a", "é", "a%20b", "\"a\""};
     for (size_t i = 0; i < G_N_ELEMENTS(subjects); i++) {
         g_autofree char *line = ignore_line("group-stopped", subjects[i]);
         assert_true(g_str_is_ascii(line));
@@ -106,6 +118,7 @@ int main(void)
             cmocka_unit_test(test_a_malformed_line_rejects_the_file),
             cmocka_unit_test(test_the_highest_limits_of_the_matching_lines_count),
             cmocka_unit_test(test_an_unknown_rule_only_warns),
+            cmocka_unit_test(test_a_quoted_subject_warns),
             cmocka_unit_test(test_a_suggested_line_ignores_only_its_subject),
             cmocka_unit_test(test_blanking_keeps_the_lines_of_check),
             cmocka_unit_test(test_the_worst_row_that_is_not_ignored_decides),
