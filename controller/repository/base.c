@@ -28,10 +28,10 @@ void base_read(struct base *b, const char *directory, const struct comparison_sc
     if (!r.has_topics && !r.has_access)
         complain(&faults, NULL, "%s has neither " TOPICS_FILE " nor " ACCESS_DIRECTORY "/", directory);
     g_autoptr(GHashTable) definitions = repository_parse(&r, s->admin->mirror, &faults);
+    check_halves(&r, s->repository, c);
     b->is_invalid = faults.errors > 0;
     if (!b->is_invalid) {
         b->definitions = g_steal_pointer(&definitions);
-        check_halves(&r, s->repository, c);
         return;
     }
     g_autoptr(GPtrArray) lines = complaints_take(&faults);
@@ -46,29 +46,17 @@ void base_clear(struct base *b)
     g_clear_pointer(&b->definitions, g_hash_table_unref);
 }
 
-static bool has_overrides(const struct definition *d)
-{
-    return d && d->config && g_hash_table_size(d->config) > 0;
-}
-
 void base_check_configs(const struct base *b, GHashTable *wanted, GHashTable *current, struct complaints *c)
 {
-    enum { MAX_KEYS = 100 };
     g_autoptr(GPtrArray) paths = text_sorted_keys(wanted);
-    for (guint i = 0; i < paths->len; i++) {
-        const struct definition *d = g_hash_table_lookup(wanted, paths->pdata[i]);
-        const struct definition *now = g_hash_table_lookup(current, d->path);
-        if (d->type != DEFINES_TOPIC || d->deletes || d->config || !has_overrides(now))
-            continue;
-        g_autoptr(GPtrArray) sorted = text_sorted_keys(now->config);
-        g_autofree char *keys = text_list(sorted, MAX_KEYS);
-        if (b->definitions && has_overrides(g_hash_table_lookup(b->definitions, d->path)))
+    for (guint i = 0; b->definitions && i < paths->len; i++) {
+        const struct definition *now = g_hash_table_lookup(current, paths->pdata[i]);
+        g_autofree char *keys = unmanaged_overrides(now, g_hash_table_lookup(wanted, paths->pdata[i]));
+        if (keys && has_overrides(g_hash_table_lookup(b->definitions, now->path)))
             complain(c, now->label,
                     "the field \"config\" is gone, so the cluster would keep %s. To remove the "
                     "overrides, write \"config\":{}",
                     keys);
-        else
-            complaints_warn(c, now->label, "the entry has no \"config\", so the cluster keeps %s", keys);
     }
 }
 

@@ -4,6 +4,7 @@
 #include "controller/config/config_edit.h"
 #include "controller/kafka/json.h"
 #include "fs/base/text.h"
+#include "fs/tree/file_name.h"
 #include "fs/tree/path.h"
 
 const char *const difference_kinds[N_DIFFERENCE_KINDS] = {"risky", "change", "manual"};
@@ -150,19 +151,33 @@ bool definitions_differ(
     return strcmp(before, after) != 0 || new_factor(current, wanted) != 0;
 }
 
+bool has_overrides(const struct definition *d)
+{
+    return d && d->config && g_hash_table_size(d->config) > 0;
+}
+
+char *unmanaged_overrides(const struct definition *current, const struct definition *wanted)
+{
+    enum { MAX_KEYS = 100 };
+    if (!wanted || wanted->type != DEFINES_TOPIC || wanted->deletes || wanted->config || !has_overrides(current))
+        return NULL;
+    g_autoptr(GPtrArray) sorted = text_sorted_keys(current->config);
+    return text_list(sorted, MAX_KEYS);
+}
+
 static char *advise_on_stray_topic(const struct definition *topic)
 {
     GString *text = g_string_new("only the cluster has this topic. Add its line, ignore it, or delete it ");
     const char *name = path_name(topic->path);
     if (topic->topic_id && topic->topic_id[0])
         g_string_append_printf(text, "with the entry \"%s\":{\"delete\":\"%s\"} or ", name, topic->topic_id);
-    g_string_append_printf(text, "in a mount with `mkdir admin/delete_topics/%s`", name);
+    g_autofree char *file = name_encode_path(name);
+    g_string_append_printf(text, "in a mount with `mkdir admin/delete_topics/%s`", file);
     return g_string_free(text, FALSE);
 }
 
 static void add_differences(const struct cluster_identity *cluster, struct difference d, GPtrArray *all)
 {
-    const char *name = path_name(d.subject->path);
     if (!d.wanted && d.subject->type == DEFINES_TOPIC) {
         add_manual(all, d.old, advise_on_stray_topic(d.old));
         return;
@@ -177,11 +192,19 @@ static void add_differences(const struct cluster_identity *cluster, struct diffe
                         d.old->topic_id));
         return;
     }
-    if (!deletes && d.old && d.old->counts.other_factor != 0)
+    if (!deletes && d.old && d.old->counts.other_factor != 0) {
+        g_autofree char *file = name_encode_path(path_name(d.subject->path));
         add_manual(all, d.old,
                 g_strdup_printf("its partitions have the replication factors %d and %d. To give them all N, run `cp "
                                 ".state/plans/replicas/%s/N admin/reassign_partitions` in a mount",
-                        d.old->counts.replication_factor, d.old->counts.other_factor, name));
+                        d.old->counts.replication_factor, d.old->counts.other_factor, file));
+    }
+    g_autofree char *keys = unmanaged_overrides(d.old, d.wanted);
+    if (keys)
+        add_manual(all, d.old,
+                g_strdup_printf("the entry has no \"config\", so the cluster keeps %s. Add the overrides to the entry, "
+                                "or write \"config\":{} to remove them",
+                        keys));
     if (!definitions_differ(&cluster->dialect, d.old, d.wanted))
         return;
     g_autofree char *before = canonical_text(&cluster->dialect, d.old),

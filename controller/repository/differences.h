@@ -43,6 +43,10 @@ void difference_note_empty_topic(struct difference *d);
 /* Returns whether `current` lacks anything that `wanted` sets. Either is NULL if it does not exist. */
 bool definitions_differ(
         const struct dialect *dialect, const struct definition *current, const struct definition *wanted);
+bool has_overrides(const struct definition *d);
+/* Returns a list of the topic's overrides if they stay because `wanted` lacks "config", or NULL. The caller frees it.
+ */
+char *unmanaged_overrides(const struct definition *current, const struct definition *wanted);
 /* Returns whether the change with this ID and label leads to `current`, which is NULL if the cluster lacks it. For a
  * topic that has been deleted, pass its entry with "delete". */
 bool difference_leads_to(

@@ -38,7 +38,8 @@ drifted() { kinds <(grep '^[^:]*: drift: ' changes | sort -k3); }
     run -1 based
     is "$(drifted)" "$(printf 'risky %s\n' brokers/topics/{adopted,configured,grown,removed,unmanaged,wider} config/clients/gone \
         kafka-acl/Topic/added | paste -sd,)"
-    is "$(kinds <(tail -4 changes))" 'change brokers/topics/new,change brokers/topics/orders,change config/clients/app,manual brokers/topics/stray'
+    is "$(kinds <(tail -5 changes))" \
+        'change brokers/topics/new,change brokers/topics/orders,change config/clients/app,manual brokers/topics/stray,manual brokers/topics/unmanaged'
     cut -d' ' -f2 changes | sort | diff ids -
     apply
 }
@@ -51,10 +52,12 @@ drifted() { kinds <(grep '^[^:]*: drift: ' changes | sort -k3); }
     echo flush.ms=5 >>"$H/config/topics/outside"
     edit 'del(.plain.config, .outside.config)'
     mv "$R/topics.json" . && ln -s ../topics.json "$R"
-    for command in based review apply; do
-        run -0 $command
-        is "$output" 'kafkafs: warning: brokers/topics/outside: the entry has no "config", so the cluster keeps flush.ms'
+    for command in based review; do
+        run -1 $command
+        is "$(cut -d. -f1,2 changes)" 'manual - brokers/topics/outside: the entry has no "config", so the cluster keeps flush.ms'
     done
+    apply
+    grep flush.ms "$H/config/topics/outside"
     edit 'del(.orders.config)'
     run -2 based
     says 'topics/orders*retention.ms*"config":{}'
@@ -64,6 +67,10 @@ drifted() { kinds <(grep '^[^:]*: drift: ' changes | sort -k3); }
         rm -r "${R:?}/$half"
         run -2 based
         says "the base has $half"
+        put base/access/config/clients/broken x
+        run -2 based
+        says "the base has $half"
+        rm base/access/config/clients/broken
         rm -r "base/$half"
         based
         save
@@ -88,4 +95,13 @@ drifted() { kinds <(grep '^[^:]*: drift: ' changes | sort -k3); }
     run -2 review --base=
     run -2 apply --base=base
     says 'only to --diff'
+}
+
+@test "the advised command deletes a stray topic whose name has a meaning in a mount" {
+    local name
+    for name in %2Edata %2Estate plain; do topic $name '{"0":[1]}'; done
+    run -1 review
+    # shellcheck disable=SC2016 # The commands are in backquotes.
+    grep -oP '`\K[^`]+(?=`)' changes | (cd "$H" && sh -eu)
+    is "$(ls -A "$H/brokers/topics")" orders
 }
