@@ -277,6 +277,7 @@ clicks_has() { is "$(field "$M/config/topics/clicks" '.config["max.message.bytes
     versions() { getfattr -R -d -m 'user.zk.[mp]zxid' .; }
     start_kafkafs -o guard
     topic other '{"0":[1]}'
+    mkdir "$M/.state/groups/G"
     echo '{"version":1,"partitions":[{"topic":"T","partition":0,"replicas":[3,2]}]}' >"$W/F"
     cd "$M"
     # shellcheck disable=SC2016 # Markdown
