@@ -151,12 +151,12 @@ job() {
     local script wrapper=()
     script=$(sed -n "/^## $1/,/^## /p" "$DOCS/guide/git.md" | sed '1,/^```sh/d; /^```/,$d')
     if [ $UID = 0 ] && unshare -m true; then
-        chown -R 65534 .
+        chown -R 65534 . ../origin
         wrapper=(unshare -m sh -ec 'mount --bind /dev/null /dev/fuse; mount --bind "$0" /mnt; cd /mnt/user/cluster
             HOME=/none TMPDIR=$PWD GIT_CONFIG_GLOBAL=/mnt/gitconfig PATH=/mnt:$PATH exec "$@"' "$W"
             setpriv --reuid=65534 --regid=65534 --clear-groups)
     fi
-    PATH=$W:$PATH "${wrapper[@]}" sh -ec "${script//kafka:\/\/broker:9092/$LIVE}"
+    PATH=$W:$PATH "${wrapper[@]}" sh -euc "${script//kafka:\/\/broker:9092/$LIVE}"
 }
 # pipeline STATUS: runs both jobs. The second has this status.
 pipeline() {
@@ -201,7 +201,7 @@ clicks_has() { is "$(field "$M/config/topics/clicks" '.config["max.message.bytes
     pipeline 0
     clicks_has default
 
-    # The old commit is not applied again, although the cluster equals its base, and this clone takes it for the newest.
+    # An old commit is not applied again, although this clone takes it for the newest.
     git checkout -q HEAD^ && git update-ref refs/remotes/origin/main HEAD
     APPROVED=yes pipeline 1
     is "$(cut -d' ' -f1 changes)" change

@@ -17,7 +17,7 @@ ALL_ADDS='tests/run all adds these stages, and installs Java and Maven for them:
 DEFAULT_SPEED=any
 
 # These files start first, so that none of them runs alone at the end of its stage.
-SLOWEST_FILES=(bootstrap recovery cat ask big clone_offsets ensemble config_age stored_data repository_changes)
+SLOWEST_FILES=(pipeline bootstrap recovery cat ask big clone_offsets ensemble config_age stored_data repository_changes)
 # These end-to-end tests also run with sanitizers; those with the tag `slow` do so only in the extended stage.
 ASAN_E2E=(config_age staged staged_bootstrap groups_bootstrap addresses replication bootstrap confirm confirm_bootstrap kraft_outage ensemble remote undo drain access brokers create delete delete_waits disks files values writing state raw mount dump saved bare_topics status wait wait_limits)
 TSAN_E2E=(ask config_age staged_bootstrap groups_bootstrap max_moves addresses throttle confirm ensemble remote undo brokers events create delete writing bare_topics leftovers reasons wait wait_limits)
@@ -454,6 +454,7 @@ stage_extended() {
     SPEED=slow JOBS=1 in_memory e2e extended-java "$ROOT/build/kafkafs" "$ROOT"/tests/java/*.bats
     campaigns extended-faults kafka soak_control soak kafka_soak_control kafka_soak
     new_recordings
+    in_memory check pipelines tests/lib/random_pipelines.py build/kafkafs --seeds 500
     stage_bench
     if built asan; then
         asan_unit_tests --suite slow_asan
