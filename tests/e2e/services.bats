@@ -111,7 +111,7 @@ END
         for attempt in first second; do
             run -1 "$KAFKAFS" --cat "$C" "$path"
             M=$H settle
-            is "$(ls "$H/brokers/topics" | xargs)" '_kafkafs-access-probe t' "the $attempt --cat of $path"
+            is "$(cd "$H/brokers/topics" && echo *)" '_kafkafs-access-probe t' "the $attempt --cat of $path"
         done
         M=$H delete_topic _kafkafs-access-probe
         M=$H settle
