@@ -142,6 +142,7 @@ static void complete_request(struct edit *e)
     r->seen = (is_patched || e->node) && e->type == REQ_SET ? &e->seen : NULL;
     r->raw = m->raw;
     r->selection = h ? h->selection : SELECTION_NONE;
+    r->is_lone_line = h && h->has_lone_line;
     r->follows_lines = h && h->applied_lines;
     r->appends = h && (h->flags & O_APPEND);
     const char *suffix = name_temporary_suffix(path_name(edit_target(e)));

@@ -44,6 +44,8 @@ struct handle {
     bool appending;           /* lines of a FORMAT_CONFIG node, one by one */
     bool batches;             /* with `appending`: see policy.needs_batches */
     bool refused_line;        /* with `appending`: a write has failed */
+    bool was_written;         /* it has had a write(2) */
+    bool has_lone_line;       /* its only write had no line end, as from printf, so that text counts as a whole line */
     size_t checked;           /* lines: those before this offset are good */
     GHashTable *checked_keys; /* the keys of those lines; may be NULL */
     bool was_emptied;         /* `.state`: ftruncate() has set the size to 0 */

@@ -357,8 +357,11 @@ static void write_temp(fuse_req_t req, struct handle *h, const char *data, size_
 void op_write(fuse_req_t req, fuse_ino_t ino, const char *data, size_t len, off_t off, struct fuse_file_info *fi)
 {
     struct handle *h = handle_get(mount_of(req)->handles, fi->fh);
-    if (h)
+    if (h) {
         writer_note_write(req, h);
+        h->has_lone_line = !h->was_written && !memchr(data, '\n', len) && !memchr(data, '\r', len);
+        h->was_written = true;
+    }
     if (!h || (h->flags & O_ACCMODE) == O_RDONLY)
         fuse_reply_err(req, EBADF);
     else if (h->inode->type == INODE_VIRTUAL)
@@ -428,7 +431,7 @@ void op_release(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
         if (is_used && writes_node(h) && !atomic_load_explicit(&h->busy, memory_order_acquire))
             write_release(req, h);
         if (is_used && h->inode->type == INODE_VIRTUAL)
-            virtual_lines_release(m, h);
+            virtual_lines_release(req, h);
         if (h->created)
             atomic_store(&h->inode->creator, 0);
         notify_poll_end(m->notifier, h);

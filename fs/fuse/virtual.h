@@ -36,7 +36,7 @@ bool virtual_lacks_document(const struct mount *m, const struct handle *h);
 void virtual_lines_write(fuse_req_t req, struct handle *h, const char *data, size_t len);
 void virtual_lines_flush(fuse_req_t req, struct handle *h);
 /* The last close. It answers nothing. */
-void virtual_lines_release(struct mount *m, struct handle *h);
+void virtual_lines_release(fuse_req_t req, struct handle *h);
 
 /* ---- virtual_entry.c and outage.c; any thread ---- */
 /* Returns a new reference to the inode of this path, and raises its lookup count. */

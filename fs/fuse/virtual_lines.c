@@ -1,14 +1,14 @@
 /*
  * Writing to the files of `.state` that take lines or a JSON object. Programs cut their output anywhere, and a cut name
- * or number is still valid, so nothing unfinished is used, except in a file that takes only a number. After a failure
- * the handle takes nothing more.
+ * or number is still valid, so nothing unfinished is used, except a lone line (handle.h) and the number of a file that
+ * takes only a number. After a failure the handle takes nothing more.
  */
 #include <errno.h>
 #include <fcntl.h>
 #include "fs/fuse/caller.h"
 #include "fs/fuse/refusal.h"
 #include "fs/fuse/virtual.h"
-#include "fs/fuse/write_value.h"
+#include "fs/fuse/write.h"
 
 #define MAX_TEXT_MIB 4U
 #define MAX_DOCUMENT_MIB 32U
@@ -54,18 +54,20 @@ static void planned(struct edit *e, int err)
     } else if (e->plan.type == PLAN_TXN) {
         e->handle->applied_lines = true;
     }
-    value_answer(e, e->call == CALL_CLOSE ? ANSWER_FLUSH : ANSWER_WRITE, err);
+    value_answer(e, GPOINTER_TO_INT(e->arg), err);
 }
 
-/* Plans the first `len` staged bytes, and keeps the rest. A `count` of 0 answers a close. */
-static void plan_staged(fuse_req_t req, struct handle *h, enum request_type type, size_t len, size_t count)
+/* Plans the first `len` staged bytes, and keeps the rest. `count` is the length of the write, or 0 for a close. */
+static void plan_staged(
+        fuse_req_t req, struct handle *h, enum request_type type, size_t len, enum answer answer, size_t count)
 {
     struct edit *e = value_edit(req, h, type, planned);
     size_t left = staging_len(h->staging) - len;
     g_autofree char *rest = g_memdup2(staging_data(h->staging) + len, left);
     e->value = bytes_new(staging_data(h->staging), len);
     e->count = count;
-    e->call = count == 0 ? CALL_CLOSE : CALL_OTHER;
+    e->arg = GINT_TO_POINTER(answer);
+    e->call = value_call(answer);
     e->request.is_cut = left > 0 || (count > 0 && count % BLOCK_BYTES == 0);
     staging_set(h->staging, rest, left);
     edit_submit(e);
@@ -117,9 +119,9 @@ void virtual_lines_write(fuse_req_t req, struct handle *h, const char *data, siz
     if (rc < 0 || verdict == VERDICT_IMPOSSIBLE)
         fuse_reply_err(req, fail(m, h, rc < 0 ? -rc : EINVAL, better ? better : why));
     else if (verdict == VERDICT_COMPLETE)
-        plan_staged(req, h, REQ_SET, staging_len(h->staging), len);
+        plan_staged(req, h, REQ_SET, staging_len(h->staging), ANSWER_WRITE, len);
     else if (finished > 0)
-        plan_staged(req, h, REQ_APPEND, finished, len);
+        plan_staged(req, h, REQ_APPEND, finished, ANSWER_WRITE, len);
     else
         fuse_reply_write(req, len);
 }
@@ -153,23 +155,37 @@ static bool has_number(fuse_req_t req, struct handle *h)
     return !is_blank(staging_data(h->staging), staging_len(h->staging)) && !caller_is_killed(req);
 }
 
+static bool has_lone_line(const struct handle *h)
+{
+    return h->has_lone_line && h->staging && !staging_begins_object(h->staging) &&
+           !is_blank(staging_data(h->staging), staging_len(h->staging));
+}
+
 /* A child of the writer closes its copy of the file at any time. Several programs may write one document. */
 void virtual_lines_flush(fuse_req_t req, struct handle *h)
 {
-    if (fuse_req_ctx(req)->pid != h->written_by && !caller_is(req, h->written_by))
+    bool by_writer = fuse_req_ctx(req)->pid == h->written_by || caller_is(req, h->written_by);
+    h->has_lone_line = h->has_lone_line && !caller_is_killed(req);
+    bool is_whole = has_lone_line(h);
+    if (by_writer && (has_number(req, h) || (is_whole && !opener_may_write_more(req, h, /* otherwise= */ false))))
+        plan_staged(req, h, REQ_APPEND, staging_len(h->staging), ANSWER_FLUSH, 0);
+    else if (!by_writer || is_whole)
         fuse_reply_err(req, 0);
-    else if (has_number(req, h))
-        plan_staged(req, h, REQ_APPEND, staging_len(h->staging), 0);
     else
         fuse_reply_err(req, staging_begins_object(h->staging) ? EINVAL : refuse_rest(mount_of(req), h));
 }
 
-void virtual_lines_release(struct mount *m, struct handle *h)
+void virtual_lines_release(fuse_req_t req, struct handle *h)
 {
+    struct mount *m = mount_of(req);
     if (atomic_load_explicit(&h->busy, memory_order_acquire) || !virtual_takes_lines(m, h))
         return;
-    if (virtual_lacks_document(m, h))
+    if (virtual_lacks_document(m, h)) {
         fail_at_close(m, h, "the document is empty, so nothing was compared or applied");
-    else if (h->staging)
+    } else if (has_lone_line(h)) {
+        plan_staged(req, h, REQ_APPEND, staging_len(h->staging), ANSWER_NONE, 0);
+        edit_wait(m, h); /* The kernel does not wait for a RELEASE, but later requests must see the change. */
+    } else if (h->staging) {
         refuse_rest(m, h);
+    }
 }

@@ -122,10 +122,11 @@ void write_truncate(fuse_req_t req, struct handle *h, size_t len)
         truncate_checked(req, h, len);
 }
 
-static bool opener_may_write_more(fuse_req_t req, const struct handle *h, bool otherwise)
+bool opener_may_write_more(fuse_req_t req, const struct handle *h, bool otherwise)
 {
     struct mount *m = mount_of(req);
-    g_autofree char *path = inode_path(m->inodes, h->inode);
+    g_autofree char *path =
+            h->inode->type == INODE_VIRTUAL ? g_strdup(h->inode->virtual_file->path) : inode_path(m->inodes, h->inode);
     g_autofree char *file = g_strconcat(m->config.mountpoint, path, inode_is_data(h->inode) ? "/" NAME_DATA : "", NULL);
     return process_may_write_after_close(req, h->process, file, otherwise);
 }
@@ -136,7 +137,7 @@ static bool line_may_continue(fuse_req_t req, struct handle *h)
 {
     struct mount *m = mount_of(req);
     size_t len = staging_len(h->staging);
-    if (!m->policy->guard || len == 0 || staging_data(h->staging)[len - 1] == '\n')
+    if (!(m->policy->guard || h->batches) || len == 0 || staging_data(h->staging)[len - 1] == '\n')
         return false;
     return opener_may_write_more(req, h, /* otherwise= */ false);
 }
@@ -150,7 +151,9 @@ static int apply_at_close(fuse_req_t req, struct handle *h, enum answer answer)
     int err = has_lines ? lines_check_last(mount_of(req), h, &why) : 0;
     if (err != 0)
         return err;
-    if (h->appending)
+    if (h->batches)
+        batches_send_rest(req, h, answer);
+    else if (h->appending)
         lines_append_last(req, h, answer);
     else
         value_commit(req, h, answer, 0);

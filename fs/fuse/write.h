@@ -19,6 +19,9 @@ void write_sync(fuse_req_t req, struct handle *h);
 /* The last close; does not answer. */
 void write_release(fuse_req_t req, struct handle *h);
 
+/* For a close: returns whether the process that opened the file may still write to it, or `otherwise` if unknown. */
+bool opener_may_write_more(fuse_req_t req, const struct handle *h, bool otherwise);
+
 /* Does a new node of this path wait for its first value? */
 bool must_be_staged(struct mount *m, const char *path);
 
@@ -58,5 +61,7 @@ void lines_keep_rest(struct handle *h, size_t start);
 bool batches_begin(struct mount *m, struct handle *h, const char *text, size_t len);
 /* Applies the finished part of what is staged, and answers the write of `count` bytes. */
 void batches_send(fuse_req_t req, struct handle *h, size_t count);
-/* The errno and the reason for an unfinished rest. */
-int batches_refuse_rest(const struct handle *h, char **ret_why);
+/* Returns 0 if the unfinished rest is a lone line (handle.h), and otherwise an errno with a reason. */
+int batches_check_rest(const struct handle *h, char **ret_why);
+/* For a close: applies that line. */
+void batches_send_rest(fuse_req_t req, struct handle *h, enum answer answer);

@@ -40,10 +40,10 @@ static void sent(struct edit *e, int err)
     h->failed = err;
     if (err == 0) {
         value_made(e);
-        lines_keep_rest(h, e->value->len);
+        lines_keep_rest(h, MIN(e->value->len, staging_len(h->staging)));
         h->state = state_of_rest(h->staging);
     }
-    value_answer(e, ANSWER_WRITE, err);
+    value_answer(e, GPOINTER_TO_INT(e->arg), err);
 }
 
 void batches_send(fuse_req_t req, struct handle *h, size_t count)
@@ -61,12 +61,26 @@ void batches_send(fuse_req_t req, struct handle *h, size_t count)
         struct edit *e = value_edit(req, h, REQ_APPEND, sent);
         e->value = bytes_new(staging_data(h->staging), finished);
         e->count = count;
+        e->arg = GINT_TO_POINTER(ANSWER_WRITE);
         edit_submit(e);
     }
 }
 
-int batches_refuse_rest(const struct handle *h, char **ret_why)
+void batches_send_rest(fuse_req_t req, struct handle *h, enum answer answer)
 {
+    struct edit *e = value_edit(req, h, REQ_APPEND, sent);
+    g_autoptr(GString) line = g_string_new_len(staging_data(h->staging), (gssize)staging_len(h->staging));
+    g_string_append_c(line, '\n');
+    e->value = bytes_new(line->str, line->len);
+    e->arg = GINT_TO_POINTER(answer);
+    e->call = value_call(answer);
+    edit_submit(e);
+}
+
+int batches_check_rest(const struct handle *h, char **ret_why)
+{
+    if (h->has_lone_line && !staging_begins_object(h->staging))
+        return 0;
     *ret_why = g_strdup(staging_begins_object(h->staging)
                                 ? "the JSON is incomplete, so it was not applied"
                                 : "the last line was not applied, because it has no newline and may be cut short");

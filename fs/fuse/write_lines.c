@@ -28,7 +28,7 @@ int lines_check(struct mount *m, struct handle *h, char **ret_why)
 int lines_check_last(struct mount *m, struct handle *h, char **ret_why)
 {
     if (h->batches)
-        return batches_refuse_rest(h, ret_why);
+        return batches_check_rest(h, ret_why);
     return check(m, h, h->appending ? 0 : h->checked, /* ended= */ true, ret_why);
 }
 

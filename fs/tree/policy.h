@@ -121,6 +121,7 @@ struct request {
     bool dry_run;                /* only a refusal counts: any other plan is dropped */
     enum selection selection;    /* REQ_APPEND: the highest of the earlier plans for this open file */
     bool is_cut;                 /* REQ_APPEND: the writer seems to have more lines */
+    bool is_lone_line;           /* the open file has had one write, without a newline, so that text was not cut */
     bool follows_lines;          /* REQ_APPEND in `.state`: earlier lines of this open file have been applied */
     bool appends;                /* the file was opened with O_APPEND */
     bool in_saved_tree;          /* its caller copies a whole tree, and has not asked for this file in particular */

@@ -112,13 +112,20 @@ END
     is "$(offsets) $(ls consumers)" "5 6 g"
 }
 
-@test "a line counts only with its newline, and after a failure the open file takes nothing" {
+@test "a line counts only with its newline or as the only write, and after a failure the open file takes nothing" {
     begin
     { printf 't 0 1'; /bin/true; printf '00\nt 1 2'; echo 00; } >$G/offsets
     is "$(offsets)" "100 200"
     refused "$EINVAL" eval 'printf "t 0 3\nt 1 4" | exact_dd >$G/offsets'
     reason "no newline"
-    refused "$EINVAL" eval '{ /usr/bin/printf "t 1 4"; echo; } >$G/offsets'
+    { /usr/bin/printf 't 1 4'; echo 0; } >$G/offsets
+    is "$(offsets)" "3 40"
+    printf 't 1 5' >$G/offsets
+    is "$(offsets)" "3 5"
+    { /usr/bin/printf 't 1 200'; true; } >$G/offsets # The line is applied at the shell's close.
+    is "$(offsets)" "3 200"
+    refused "$ENOENT" eval 'printf "t 7 1" | busybox dd >$G/offsets'
+    { printf 't 1 '; printf 6; } >$G/offsets
     refused "$ENOENT" eval '{ echo "t 7 1"; echo "t 0 1"; } >$G/offsets'
     is "$(offsets)" "3 200"
 }

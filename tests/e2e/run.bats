@@ -49,7 +49,7 @@ move='echo "{\"version\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":0
 
 @test "a write that fails at its close gives status 1, and one that the command saw fail does not" {
     for write in 'printf segment.ms=900000 >config/topics/orders' 'printf segment.ms=900000 >>config/topics/orders' \
-        'printf "{" >config/topics/orders' 'printf "orders 0 0" >.state/admin/delete_records' 'printf abcdef >.state/confirm'; do
+        'printf "{" >config/topics/orders' 'printf "orders 0 0\norders 0 0" >.state/admin/delete_records' 'printf abcdef >.state/confirm'; do
         echo "$write"
         run -1 within confirm=all "$write; true"
         [[ $output == *'kafkafs: lost write: /'* ]]
