@@ -66,6 +66,7 @@ struct acl_preview {
     const AclStates *states; /* NULL if nobody will see the preview */
     GHashTable *named_files; /* The set of the files (struct acl_file *) that the preview has named so far. */
     struct plan *plan;
+    bool by_lines;
 };
 
 /* Returns the set of the resource's operations that the entry names, without those that it only implies. */
@@ -146,6 +147,12 @@ static char *entry_text(const struct acl *acl, const char *verb)
             strcmp(acl->host, "*") == 0 ? "any host" : "host ", strcmp(acl->host, "*") == 0 ? "" : acl->host);
 }
 
+void acl_review_claim(struct review *review, const char *path, const struct acl *acl)
+{
+    g_autofree char *line = acl_line(acl);
+    review_claim(review, path, line);
+}
+
 /* Adds to the preview the entries of `side` that `other` lacks, and returns their number. The facts that a confirmation
  * compares are noted entry by entry, because brokers list entries in any order. */
 static guint describe_entries(const struct acl_preview *p, const GArray *side, const GArray *other, bool is_old)
@@ -154,13 +161,14 @@ static guint describe_entries(const struct acl_preview *p, const GArray *side, c
     for (guint i = 0; i < side->len; i++) {
         const struct acl *acl = &g_array_index(side, struct acl, i);
         bool denies = acl->permission == ACL_DENY, stays = acls_contain(other, acl);
-        if (stays && !is_old)
+        if (stays && (!is_old || p->by_lines))
             continue;
         g_autofree char *entry = entry_text(acl, denies ? "is denied" : "is allowed");
         g_autofree char *term = g_strdup_printf("whether %s in %s", entry, p->change->path + 1);
         review_bind(p->review, term, "%d %d", is_old, stays);
         if (stays)
             continue;
+        acl_review_claim(p->review, p->change->path, acl);
         g_autofree char *gone = entry_text(acl, denies ? "is no longer denied" : "loses");
         g_autoptr(GString) clause = g_string_new(is_old ? gone : entry);
         bool takes_access = is_old != denies;
@@ -236,18 +244,22 @@ static bool only_adds_allows(const struct acl_file_change *change)
     return kept > 0 && kept == change->before->len;
 }
 
-void acl_review(const struct admin *a, const struct acl_file_change *change, struct plan *plan)
+void acl_review(const struct admin *a, const struct acl_file_change *change, bool by_lines, struct plan *plan)
 {
     struct review *review = a->write->review;
     bool may_be_shown = review->mode == CONFIRM_ALL || !only_adds_allows(change);
     g_autoptr(AclStates) states = may_be_shown ? acl_states_of_change(a, change) : NULL;
     g_autoptr(GHashTable) named_files = g_hash_table_new(NULL, NULL);
-    const struct acl_preview p = {review, change, states, named_files, plan};
+    const struct acl_preview p = {review, change, states, named_files, plan, by_lines};
     g_autofree char *term = g_strconcat("the number of entries in ", change->path + 1, NULL);
-    review_claim(review, change->path, NULL);
-    review_bind(review, term, "%u", change->before->len);
+    if (!by_lines)
+        review_bind(review, term, "%u", change->before->len);
+    else if (change->after->len == 0 && !cluster_denies_by_default(a))
+        review_bind(review, "whether it removes the last entry, which may open the resource to everyone", "it does");
     guint removed = describe_entries(&p, change->before, change->after, /* is_old= */ true);
     guint added = describe_entries(&p, change->after, change->before, /* is_old= */ false);
+    if (removed + added == 0 && !by_lines) /* Writing the file back unchanged withdraws all of its held writes. */
+        review_claim(review, change->path, NULL);
     if (removed + added > 2)
         review_lead(review, "removes %u and adds %u entries", removed, added);
     if (states && change->before->len == 0 && added > 0 && may_lock_out(a, states, &change->resource)) {

@@ -390,8 +390,9 @@ static void guard(const struct admin *a, void *state, struct plan *plan)
 
 static void review(const struct admin *a, void *state, struct plan *plan)
 {
-    const struct acl_file_change change = change_of(state);
-    acl_review(a, &change, plan);
+    const struct acl_update *u = state;
+    const struct acl_file_change change = change_of(u);
+    acl_review(a, &change, /* by_lines= */ u->op->expected != NULL, plan);
 }
 
 /* ---- as znodes ---- */

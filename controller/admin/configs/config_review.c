@@ -508,7 +508,11 @@ void config_review(const struct admin *a, void *state, struct plan *plan)
     for (guint i = 0; op->scope != SCOPE_KEYS && i < keys->len; i++)
         bind_key(u, keys->pdata[i], a->write->review, series);
     review_series(a->write->review, series->str, NULL);
-    if (op->scope != SCOPE_KEYS)
+    g_autoptr(GPtrArray) changed = config_changed_keys(u->before, u->after);
+    for (guint i = 0; i < changed->len; i++)
+        review_claim(a->write->review, u->path, changed->pdata[i]);
+    /* Removing the file, or writing it back unchanged, withdraws all of its held writes. */
+    if (op->scope == SCOPE_NODE || (op->scope != SCOPE_KEYS && changed->len == 0))
         review_claim(a->write->review, u->path, NULL);
     if (u->entity.kind == ENTITY_TOPIC)
         review_bind_topic(a, u->entity.name);

@@ -152,6 +152,16 @@ struct consent {
     GHashTable *ids; /* The set of all ids in the same confirmation, or NULL for an answer at the terminal. */
 };
 
+/* Refuses a reassignment plan whose new or lower limits are still held, because its moves would start without them. */
+static bool refuse_before_limits(const struct admin *a, const struct review *shown, struct plan *ret)
+{
+    g_autoptr(GPtrArray) all = shown->limits.role == LIMITS_USED ? held_writes_list(a->held) : NULL;
+    g_autofree char *limits = limits_still_held(shown, all);
+    if (limits)
+        plan_refuse(ret, EBUSY, "not applied, because its limits are still held: %s. Confirm them first", limits);
+    return limits != NULL;
+}
+
 /* Plans the request again with a new review, which the caller clears. Returns false if that review depends on a fact
  * that is new or has changed since the user saw the preview. */
 static bool replan(const struct admin *a, const struct request_planner *planner, const struct request *request,
@@ -164,17 +174,15 @@ static bool replan(const struct admin *a, const struct request_planner *planner,
     for (enum limit which = 0; all && which < N_LIMITS; which++)
         if (!consent.ids || !held_writes_have_set(a->held, consent.ids, which))
             review->limits.required[which] = limits_required(consent.shown, all, which);
-    bool passed = plan_reviewed(planner, request, review, ret);
-    g_autofree char *missed = limits_still_held(consent.shown, all);
-    if (passed && missed && ret->type == PLAN_TXN)
-        plan_warn(ret, "the moves start without these limits, which are still held: %s", missed);
-    return passed;
+    return plan_reviewed(planner, request, review, ret);
 }
 
 static void plan_after_prompt(
         const struct admin *a, const struct request_planner *planner, const struct request *request, struct plan *ret)
 {
     const struct review *shown = &((const struct asked_write *)request->agreed)->review;
+    if (refuse_before_limits(a, shown, ret))
+        return;
     g_autoptr(Bytes) pinned = shown->pinned ? bytes_from_string(shown->pinned) : NULL;
     struct request again = *request;
     __attribute__((cleanup(review_clear))) struct review review;
@@ -306,6 +314,10 @@ static void plan_confirmation(
     }
     g_autoptr(GHashTable) ids = parse_ids(request->value, ret);
     struct held_write *w = due->pdata[limits_next_write(due)];
+    if (refuse_before_limits(a, &w->review, ret)) {
+        label_messages(w, request->step, due->len - 1, ret);
+        return;
+    }
     struct request again = w->request;
     __attribute__((cleanup(review_clear))) struct review review;
     again.arrived_ms = request->arrived_ms;

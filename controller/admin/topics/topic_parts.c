@@ -228,8 +228,8 @@ static GHashTable *save_shown_configs(const struct admin *a, const struct create
     return shown;
 }
 
-/* Tells the review which znodes this write sets, even if their values stay the same. The write then discards any older
- * write to those znodes that still waits for a confirmation. */
+/* Tells the review which znodes a document without differences sets. Writing the file back unchanged then withdraws the
+ * held writes to those znodes. */
 static void claim_topic(struct review *r, const struct create_topic *wanted)
 {
     g_autofree char *topic = path_join("/brokers/topics", wanted->name);
@@ -279,11 +279,10 @@ GPtrArray *topic_parts_find(const struct admin *a, const struct create_topic *wa
     g_autoptr(GHashTable) pending =
             may_lack_notifications ? settings_find_pending_topics(a->write->query, NULL) : text_set_new();
     struct comparison c = {a, targets, metric_names, shown, pending, parts};
-    for (size_t i = 0; i < n; i++) {
+    for (size_t i = 0; i < n; i++)
         compare_topic(&c, &wanted[i]);
-        if (a->write->review)
-            claim_topic(a->write->review, &wanted[i]);
-    }
+    for (size_t i = 0; a->write->review && parts->len == 0 && i < n; i++)
+        claim_topic(a->write->review, &wanted[i]);
     g_ptr_array_sort(parts, compare_parts);
     return parts;
 }

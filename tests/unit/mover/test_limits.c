@@ -197,12 +197,15 @@ static void a_plan_is_stale_if_a_held_limit_that_it_named_has_gone(void **state)
     assert_true(is_throttled("t", 0));
 }
 
-static void a_plan_that_is_confirmed_before_its_limit_gets_a_warning(void **state)
+static void a_plan_that_is_confirmed_before_its_limit_stays_held(void **state)
 {
     fake_mount(MOUNT_CONFIRM_ALL);
-    held(set_throttle("10K"));
-    assert_ok(confirm(held(apply("t", PLAN)), ""));
-    assert_contains(fs_errors(), "the moves start without these limits, which are still held: throttle 10K\n");
+    const char *throttle = held(set_throttle("10K")), *plan = held(apply("t", PLAN));
+    assert_int_equal(confirm(plan, ""), EBUSY);
+    assert_contains(fs_errors(), "its limits are still held: throttle 10K.");
+    assert_string_equal(running(), "");
+    assert_ok(confirm(plan, throttle));
+    assert_true(is_throttled("t", 0));
 }
 
 static void a_repeated_plan_keeps_its_id_only_under_the_same_limits(void **state)
@@ -230,7 +233,7 @@ int main(void)
             MOVES_TEST(a_plan_without_copies_needs_no_limit),
             MOVES_TEST(the_same_confirmation_may_remove_a_limit_but_only_that_one),
             MOVES_TEST(a_plan_is_stale_if_a_held_limit_that_it_named_has_gone),
-            MOVES_TEST(a_plan_that_is_confirmed_before_its_limit_gets_a_warning),
+            MOVES_TEST(a_plan_that_is_confirmed_before_its_limit_stays_held),
             MOVES_TEST(a_repeated_plan_keeps_its_id_only_under_the_same_limits),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
