@@ -108,7 +108,8 @@ const char undo_functions[] =
 char *undo_write_command(const char *data, size_t len, const char *redirection, const char *file)
 {
     /* Uses echo only for one plain line, because shells differ in how echo treats options and backslashes. */
-    bool echoes = len > 1 && data[len - 1] == '\n' && data[0] != '-';
+    bool echoes = len > 1 && data[len - 1] == '\n' &&
+                  (data[0] != '-' || (g_ascii_isalpha(data[1]) && strspn(data, "-neE") < len - 1));
     for (size_t i = 0; echoes && i < len - 1; i++)
         echoes = g_ascii_isprint(data[i]) && data[i] != '\\';
     g_autoptr(GString) text = g_string_new(NULL);

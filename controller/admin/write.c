@@ -7,7 +7,7 @@ struct admin write_begin(
         const struct admin *shared, struct write_context *w, const struct request *request, struct review *review)
 {
     struct admin a = *shared;
-    *w = (struct write_context){.request = request, .query = &w->own_query, .review = review};
+    *w = (struct write_context){.request = request, .query = &w->own_query, .review = review, .is_guarded = a.guard};
     query_init(w->query, a.readers, request && request->path ? request->path : "/");
     w->query->quiet = true; /* failures are reported through the plan */
     if (request && admin_kind(&a).polled)

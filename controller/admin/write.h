@@ -14,6 +14,7 @@ struct write_context {
     unsigned deletion_pauses; /* how often the write has slept until a deleted topic's name is free */
     int64_t throttled_ms;     /* until when the controller mutation quota delays requests, or 0 if it never has */
     bool is_step;             /* the write is a step of --diff or --apply, and does not wait to see its change */
+    bool is_guarded;          /* the user has left the guards on; unlike admin.guard, this also holds for a step */
     bool has_skipped_validation;   /* the user has been told that Kafka has not validated the write */
     struct acl_states *acl_states; /* for a step of --diff: all ACLs before and after its changes; otherwise NULL */
 

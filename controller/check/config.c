@@ -131,11 +131,11 @@ static bool throttle_is_left(struct look *l)
 #define PLAIN_PASSWORD                                                                                                 \
     password_is_plain, "{key} is an unencrypted password; " MIGRATION_CRASHES,                                         \
             .cures = {"# save the password elsewhere, remove it here, and set it again after the migration:\n"         \
-                      "# echo {key}= >> {file}\n"}
+                      "# echo -{key} >> {file}\n"}
 
 static const struct rule topic_settings[] = {
         {"topic-config-throttle-bad", CHECK_ERROR, COST_BROKERS, throttle_is_invalid,
-                "Kafka rejects the list of throttled replicas ({reason})" ENDS, .cures = {"echo {key}= >> {file}\n"},
+                "Kafka rejects the list of throttled replicas ({reason})" ENDS, .cures = {"echo -{key} >> {file}\n"},
                 REFUSED_BY_RELEASE},
         {"topic-config-cleanup", CHECK_ERROR, COST_BROKERS, cleanup_is_invalid,
                 "Kafka rejects the cleanup policy ({reason})" ENDS, .cures = {WHICH_VALUE}, REFUSED_BY_RELEASE},
@@ -160,7 +160,7 @@ static const struct rule topic_settings[] = {
         {"topic-config-throttle-left", CHECK_NOTE, COST_NOTHING, throttle_is_left,
                 NOTE_EVERYWHERE(
                         "{key} is still set, although no reassignment is in progress; the replicas stay throttled"),
-                .cures = {"# echo {key}= >> {file}\n"}},
+                .cures = {"# echo -{key} >> {file}\n"}},
 };
 
 /* ---- brokers ---- */
@@ -243,10 +243,10 @@ static const struct rule broker_settings[] = {
                 "during a migration or uses the encrypted text as the password",
                 .cures = {NULL}},
         {"broker-config-bad-value", CHECK_NOTE, COST_NOTHING, is_ignored, "brokers ignore this setting: {reason}",
-                .cures = {"# echo {key}= >> {file}\n"}},
+                .cures = {"# echo -{key} >> {file}\n"}},
         {"broker-config-throttle-left", CHECK_NOTE, COST_NOTHING, rate_is_left,
                 NOTE_EVERYWHERE("the throttle {key}={value} is still set, although no reassignment is in progress"),
-                .cures = {"# echo {key}= >> {file}\n"}},
+                .cures = {"# echo -{key} >> {file}\n"}},
 };
 
 void check_configs(struct check *c)

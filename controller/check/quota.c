@@ -275,13 +275,13 @@ static bool is_unknown_text(struct look *l)
             "# fill in the intended NUMBER, in {unit}\necho {key}=NUMBER >> {file}\n"}
 #define REMOVE_SECRET                                                                                                  \
     .cures = {"# no client can log in with this credential. Save it elsewhere if you need it, then:\n"                 \
-              "# echo {key}= >> {file}\n"}
+              "# echo -{key} >> {file}\n"}
 
 static const struct rule settings[] = {
         {"scram-broken", CHECK_ERROR, COST_HEADLESS, credential_is_broken,
                 "{key} is not a valid SCRAM credential; " BROKERS_FAIL ", and " MIGRATION_CRASHES,
                 .cures = {"# set the password of the user again with kafka-configs.sh, or remove the credential:\n"
-                          "# echo {key}= >> {file}\n"}},
+                          "# echo -{key} >> {file}\n"}},
         {"scram-under-client", CHECK_KRAFT, COST_HEADLESS, credential_is_of_pair,
                 "the credential {key} is stored under a client id of the user; " MIGRATION_CRASHES, REMOVE_SECRET},
         {"scram-in-clients", CHECK_KRAFT, COST_DATA, credential_is_of_no_user,
@@ -302,13 +302,13 @@ static const struct rule settings[] = {
                           "echo {key}=NUMBER >> {file}\n"}},
         {"quota-ip-key-in-user", CHECK_KRAFT, COST_HEADLESS, is_key_of_addresses,
                 "{key} ({value}) is a quota for IP addresses and has no effect here; a migration hangs",
-                .cures = {"echo {key}= >> {file}\n"}},
+                .cures = {"echo -{key} >> {file}\n"}},
         {"quota-unknown-key", CHECK_KRAFT, COST_HEADLESS, is_unknown_number,
-                "{key} ({value}) is an unknown quota; a migration hangs", .cures = {"echo {key}= >> {file}\n"}},
+                "{key} ({value}) is an unknown quota; a migration hangs", .cures = {"echo -{key} >> {file}\n"}},
         {"quota-unknown-key-text", CHECK_KRAFT, COST_HEADLESS, is_unknown_text,
                 "{key} is an unknown quota, and its value is not a number; " MIGRATION_CRASHES,
                 .cures = {"# no broker uses this key. Save its value elsewhere if you need it, then:\n"
-                          "# echo {key}= >> {file}\n"}},
+                          "# echo -{key} >> {file}\n"}},
 };
 
 static void check_all(struct check *c, enum entity_kind kind, const char *parent)

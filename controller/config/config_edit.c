@@ -28,16 +28,28 @@ GArray *config_edits_new(void)
 
 void config_edits_add(GArray *edits, enum config_op op, const char *key, const char *value)
 {
-    struct config_edit e = {op, g_strdup(key), g_strdup(value), NULL};
+    struct config_edit e = {op, g_strdup(key), g_strdup(value), NULL, false};
     g_array_append_val(edits, e);
+}
+
+static const struct config_edit *find_edit(const struct alter_config *op, const char *key)
+{
+    for (guint i = 0; op->edits && i < op->edits->len; i++)
+        if (strcmp(g_array_index(op->edits, struct config_edit, i).key, key) == 0)
+            return &g_array_index(op->edits, struct config_edit, i);
+    return NULL;
+}
+
+bool config_removes_on_purpose(const struct alter_config *op, const char *key)
+{
+    const struct config_edit *edit = find_edit(op, key);
+    return edit && edit->op == CONFIG_DELETE && !edit->is_empty_value;
 }
 
 const struct credential *config_credential(const struct alter_config *op, const char *key)
 {
-    for (guint i = 0; op->edits && credential_mechanism(key) != 0 && i < op->edits->len; i++)
-        if (strcmp(g_array_index(op->edits, struct config_edit, i).key, key) == 0)
-            return g_array_index(op->edits, struct config_edit, i).credential;
-    return NULL;
+    const struct config_edit *edit = credential_mechanism(key) != 0 ? find_edit(op, key) : NULL;
+    return edit ? edit->credential : NULL;
 }
 
 GHashTable *config_pairs(const struct bytes *stored)

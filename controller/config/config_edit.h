@@ -12,6 +12,7 @@ struct config_edit {
     enum config_op op;
     char *key, *value;
     struct credential *credential; /* owned: `value` is its stored form; NULL: the value is not made of a password */
+    bool is_empty_value;           /* CONFIG_DELETE: it was written as `KEY=`, which an unset variable also gives */
 };
 GArray *config_edits_new(void);
 /* Copies both texts. CONFIG_DELETE needs no value. */
@@ -32,13 +33,15 @@ struct alter_config {
     struct bytes *document;   /* SCOPE_DOCUMENT: the edits as the user wrote them, stored unchanged; may be NULL */
     const struct zstat *seen; /* the version of the node that the edits were made from; may be NULL */
     const int32_t *broker;    /* the hosted broker that a client has asked; NULL for the mount */
-    bool maybe_cut;           /* the text had no final newline, so a removal may be half of a setting */
-    bool temporary;           /* it removes a temporary file: no guard applies, and undo does not restore it */
-    bool validate_only;       /* the plan is a refusal, or nothing */
+    bool maybe_cut;
+    bool temporary;     /* it removes a temporary file: no guard applies, and undo does not restore it */
+    bool validate_only; /* the plan is a refusal, or nothing */
 };
 
 /* Returns whether the edits, which may be NULL, do more than remove keys. */
 bool config_edits_set_keys(const GArray *edits);
+/* Returns whether an edit removes this key on purpose, which an empty value does not prove. */
+bool config_removes_on_purpose(const struct alter_config *op, const char *key);
 /* What the edits make of a password for this key, or NULL. */
 const struct credential *config_credential(const struct alter_config *op, const char *key);
 

@@ -5,6 +5,7 @@
 #include "controller/config/config_edit.h"
 #include "controller/kafka/lookup.h"
 #include "controller/config/log_level.h"
+#include "controller/config/nearest.h"
 #include "controller/config/saved_secret.h"
 #include "controller/namespace/config_forms.h"
 #include "controller/namespace/password_text.h"
@@ -81,9 +82,26 @@ static bool has_password(const char *key, const char *value)
     return password_is_in(line, strlen(line));
 }
 
+/* Refuses a key in hours or minutes, such as log.retention.hours. The reason gives the factor, because the same number
+ * under the right key would keep messages for only a few milliseconds. */
+static int check_unit(const struct config_entity *e, const char *key, char **ret_why)
+{
+    const struct config_table *table = config_release(&e->dialect)->topic;
+    for (const struct config_def *def = table->defs; config_cluster_judges(e) && def < table->defs + table->n; def++)
+        for (const struct config_synonym *s = def->synonyms; s && s->key; s++)
+            if (s->factor > 1 && strcmp(s->key, key) == 0)
+                return explain(EINVAL, ret_why,
+                        "%s works only in a broker's properties file. Set %s instead, in milliseconds: multiply the "
+                        "value by %" G_GINT64_FORMAT,
+                        key, e->kind == ENTITY_TOPIC ? def->name : def->synonyms[0].key, s->factor);
+    return 0;
+}
+
 /* Refuses what is meant for another file or tool. */
 static int check_meaning(const struct target *t, const char *key, const char *value, char **ret_why)
 {
+    if (check_unit(&t->entity, key, ret_why) != 0)
+        return EINVAL;
     if (t->entity.kind == ENTITY_BROKER) { /* any other key may be a plugin's, and counts as a secret */
         *ret_why = log_level_advice(&t->entity, key, value);
         return *ret_why ? EINVAL : 0;
@@ -125,10 +143,14 @@ static int check_set(struct target *t, const char *key, char *value, char **ret_
 }
 
 /* Refuses to remove a key that this entity does not have and Kafka does not know: another one must be meant. */
-static int check_removal(struct target *t, const char *key, char **ret_why)
+static int check_removal(struct target *t, const char *key, bool has_minus, char **ret_why)
 {
     if (config_entity_def(&t->entity, key) || g_hash_table_contains(old_pairs(t), key))
         return 0;
+    bool may_be_typo = has_minus && t->entity.kind == ENTITY_BROKER; /* A broker accepts any key. */
+    const char *meant = may_be_typo ? config_meant_broker_key(&t->entity.dialect, key) : NULL;
+    if (meant)
+        return explain(EINVAL, ret_why, "%s is not set, and is no broker key; did you mean %s?", key, meant);
     return -config_entity_check_key(&t->entity, key, ret_why);
 }
 
@@ -136,7 +158,8 @@ static int check_removal(struct target *t, const char *key, char **ret_why)
 
 struct line {
     char *key;   /* NULL: blank or a comment */
-    char *value; /* NULL: there is no `=` yet */
+    char *value; /* NULL: there is no `=` yet; empty: the line removes the key */
+    bool has_minus;
 };
 
 static void line_clear(struct line *l)
@@ -178,16 +201,19 @@ static int split_line(const char *text, size_t len, bool ended, bool quote, stru
             return 0;
         end = bad;
     }
-    g_autofree char *key = trimmed(text, equals ? equals : end);
+    ret->has_minus = *text == '-';
+    g_autofree char *key = trimmed(text + ret->has_minus, equals ? equals : end);
     bool is_word = strspn(key, G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS "-_.") == strlen(key);
     if (!is_word && password_key_begins(key, strlen(key))) /* the password may be in what looks like the key */
         return password_refuse(ret_why);
-    if (!equals && (ended || !is_key(key)))
+    if (ret->has_minus && (equals || (*key ? !is_key(key) || is_space(text[1]) : ended)))
+        return explain(EINVAL, ret_why, "to remove a key, write - directly before it, and nothing after it: -KEY");
+    if (!ret->has_minus && !equals && (ended || !is_key(key)))
         return explain(EINVAL, ret_why, "\"%s\" is neither JSON nor key=value", quoted(key, quote));
-    if (!is_key(key))
+    if (!ret->has_minus && !is_key(key))
         return explain(EINVAL, ret_why, "\"%s\" is not a valid key", quoted(key, quote));
     ret->key = g_steal_pointer(&key);
-    ret->value = equals ? trimmed(equals + 1, end) : NULL;
+    ret->value = equals ? trimmed(equals + 1, end) : ended ? g_strdup("") : NULL;
     return 0;
 }
 
@@ -199,7 +225,7 @@ static int refuse_twice(char **ret_why, const char *key)
 static int check_pair(struct target *t, struct line *l, char **ret_why)
 {
     config_forms_read_rate(&t->entity, l->key, &l->value);
-    return *l->value ? check_set(t, l->key, l->value, ret_why) : check_removal(t, l->key, ret_why);
+    return *l->value ? check_set(t, l->key, l->value, ret_why) : check_removal(t, l->key, l->has_minus, ret_why);
 }
 
 static bool begins_old_key(struct target *t, const char *text)
@@ -265,8 +291,10 @@ int config_text_check_lines(const struct dialect *d, const char *path, const str
 
 static void add_line(GArray *edits, const struct line *l)
 {
-    if (l->key)
-        config_edits_add(edits, *l->value ? CONFIG_SET : CONFIG_DELETE, l->key, l->value);
+    if (!l->key)
+        return;
+    config_edits_add(edits, *l->value ? CONFIG_SET : CONFIG_DELETE, l->key, l->value);
+    g_array_index(edits, struct config_edit, edits->len - 1).is_empty_value = !*l->value && !l->has_minus;
 }
 
 static int parse_lines(struct target *t, const char *text, size_t len, GArray *edits, char **ret_why)
@@ -316,11 +344,14 @@ static int parse_document(struct target *t, const char *text, size_t len, GArray
     if (!cJSON_GetObjectItemCaseSensitive(doc, "config"))
         return explain(EINVAL, ret_why, "config is missing; expected {\"version\":1,\"config\":{\"key\":\"value\"}}");
     config_text_object(doc, edits);
-    for (guint i = 0; t->entity.kind != ENTITY_BROKER && i < edits->len; i++) {
+    for (guint i = 0; i < edits->len; i++) {
         const struct config_edit *edit = &g_array_index(edits, struct config_edit, i);
-        if (has_password(edit->key, edit->value) &&
-                g_strcmp0(g_hash_table_lookup(old_pairs(t), edit->key), edit->value) != 0)
+        if (g_strcmp0(g_hash_table_lookup(old_pairs(t), edit->key), edit->value) == 0)
+            continue;
+        if (t->entity.kind != ENTITY_BROKER && has_password(edit->key, edit->value))
             return password_refuse(ret_why);
+        if (check_unit(&t->entity, edit->key, ret_why) != 0)
+            return EINVAL;
     }
     return 0;
 }

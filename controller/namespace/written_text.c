@@ -56,6 +56,15 @@ static bool has_curly_quotes(const char *text, size_t len)
     return false;
 }
 
+/* Finds a heading or a setting as `kafka-configs.sh --describe` prints it, outside of comments. */
+static bool is_described_config(const char *text, size_t len)
+{
+    g_autofree char *start = g_strndup(text, MIN(len, 65536));
+    return g_regex_match_simple("^((Dynamic|All|Default|Quota|SCRAM credential) c|C)onfigs for |"
+                                "^[ \\t]*+[\\w.-]++=.* sensitive=(true|false) synonyms=",
+            start, G_REGEX_MULTILINE | G_REGEX_RAW, 0);
+}
+
 char *written_text_why_refused(const char *text, size_t len)
 {
     const char *encoding = encoding_wide(text, len);
@@ -67,6 +76,9 @@ char *written_text_why_refused(const char *text, size_t len)
         return g_strdup("an ACL line must be appended, with >>, to kafka-acl/TYPE/NAME or "
                         "kafka-acl-extended/prefixed/TYPE/NAME; a TYPE is Topic, Group, Cluster, TransactionalId, "
                         "DelegationToken or User");
+    if (is_described_config(text, len))
+        return g_strdup("this is the output of kafka-configs.sh --describe. Write only KEY=VALUE, one on each line, "
+                        "without the heading, sensitive= and synonyms=");
     if (contains(text, len, "during rollback"))
         return g_strdup(
                 "this is the output of kafka-reassign-partitions.sh --execute. To roll back, write only its line "

@@ -252,7 +252,7 @@ recreate() {
     refused "$ETIMEDOUT" append config/topics/orders segment.ms=900000
     reason 'the outcome is unknown'
     is "$(sent IncrementalAlterConfigs)" 1
-    grep segment.ms= .state/undo
+    grep -e '-segment.ms' .state/undo
     topic new '{"0":[1]}'
     delete_topic orders
     is "$(sent CreateTopics) $(sent DeleteTopics) $(ls brokers/topics)" '2 2 new'

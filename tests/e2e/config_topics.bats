@@ -83,7 +83,7 @@ throttled() { cat "$M/.state/brokers/$1/throttled/$2/t" 2>/dev/null || true; }
     reason 'retention.msec: unknown config key for this entity type; did you mean retention.ms?'
     refused "$EINVAL" bash -c "echo retention.msec= >>'$F'"
     refused "$EINVAL" bash -c "echo log.retention.hours=5 >'$F'"
-    reason 'did you mean retention.ms?'
+    reason 'Set retention.ms instead, in milliseconds'
     refused "$EINVAL" put_line "$F" '{"version":1,"config":{"retention.msec":"5"}}'
     is "$(cat "$F")" "$before"
 }

@@ -97,6 +97,8 @@ call("mkdir", "admin/delete_topics/u")'
     echo retention.ms=80 >>config/topics/t
     holds "$other"
     echo '{"version":1,"config":{"retention.ms":"80"}}' >config/topics/t
+    holds "$other"
+    echo '{"version":1,"config":{"retention.ms":"80"}}' >config/topics/t # It changes nothing now.
     holds
 }
 
@@ -107,8 +109,8 @@ call("mkdir", "admin/delete_topics/u")'
         ids+=("$ID")
     done
     confirm "${ids[2]}" "${ids[0]}" "${ids[1]}" "${ids[0]}"
-    is "$(grep 'confirmed by' .state/events | grep -o 'echo [a-z.]*' | xargs)" \
-        'echo retention.ms echo retention.bytes echo delete.retention.ms'
+    is "$(grep 'confirmed by' .state/events | grep -o 'echo [-a-z.]*' | xargs)" \
+        'echo retention.ms echo -retention.bytes echo -delete.retention.ms'
     ids=()
     held '*' 'echo retention.ms=6 >>config/topics/t'
     ids+=("$ID")
@@ -184,7 +186,7 @@ call("mkdir", "admin/delete_topics/u")'
     remount -o confirm=all
     { echo segment.ms=1 && echo retention.ms=-1 && echo flush.ms=2; } >config/topics/t
     echo segment.ms=1 >>config/topics/t
-    echo cleanup.policy= >>config/topics/t
+    echo -cleanup.policy >>config/topics/t
     sed -i s/nothing// config/topics/t
     holds
     before=$(zxid && dump)

@@ -72,7 +72,7 @@ harm_empty_topics() {
     echo retention.ms=8 >>config/topics/t
     echo 29 >"$P/error.ListOffsets"
     echo 'own 2' >"$P/spoil.DescribeConfigs"
-    held '* 8 (8 ms) -> unknown (default); *not every value is known: broker 2 *' 'echo retention.ms= >>config/topics/t'
+    held '* 8 (8 ms) -> unknown (default); *not every value is known: broker 2 *' 'echo -retention.ms >>config/topics/t'
     echo 'own t' >"$P/spoil.DescribeConfigs"
     held '*the topic may be compacted *' 'mkdir brokers/topics/t/partitions/1'
     held '*not every value is known: *-> 7 (7 ms) for t, u*' 'echo log.retention.ms=7 >>"config/brokers/<default>"'

@@ -106,7 +106,7 @@ events() {
     zk set /config/topics/orders '{"version":1,"config":{}}'
     echo retention.ms=2 >>"$M/config/topics/orders"
     is "$(jq -cS .config "$M/config/topics/orders")" '{"retention.ms":"2"}'
-    grep -qF "user $(id -u) changed /config/topics/orders; what undoes it: echo retention.ms= >> config/topics/orders" "$(S events)"
+    grep -qF "user $(id -u) changed /config/topics/orders; what undoes it: echo -retention.ms >> config/topics/orders" "$(S events)"
     grep -qF "notice: user $(id -u) changed /config/topics/orders" "$W/daemon.log"
     put_line "$M/brokers/topics/new" '{"version":1,"partitions":{"0":[1]}}'
     [ -d "$M/brokers/topics/new" ]

@@ -64,7 +64,7 @@ END
 first_writes() {
     cat <<'END'
 echo retention.ms=7 >>config/topics/orders
-echo retention.ms= >>config/topics/orders
+echo -retention.ms >>config/topics/orders
 echo '{"version":1,"config":{}}' >config/topics/other
 sed -i s/-1/5/ config/topics/orders 2>/dev/null
 rm config/topics/other
@@ -112,7 +112,7 @@ with_few_rights() {
 # bats test_tags=slow
 @test "each kind of first write gets the guard and the preview of a plain mount" {
     agrees_with_plain_mount first_writes
-    run -1 first write,confirm 'echo retention.ms= >>config/topics/orders'
+    run -1 first write,confirm 'echo -retention.ms >>config/topics/orders'
     [[ $output == *'held as '*'retention.ms -1 -> 900000000 '* ]]
 }
 

@@ -42,6 +42,19 @@ commit() { mkdir "$H/.state/groups/$1" && echo "$2 0 0" >>"$H/.state/groups/$1/o
     is "$(kinds)" 'manual brokers/topics/mixed,manual brokers/topics/stray'
 }
 
+@test "a compacted internal topic gets a cleanup.policy with delete only with -o noguard" {
+    echo '{"partitions":1,"config":{"cleanup.policy":"compact"}}' >"$H/brokers/topics/__transaction_state"
+    for config in '{}' '{"cleanup.policy":"delete"}'; do
+        edit ".__transaction_state = {partitions: 1, config: $config}"
+        run -2 on_repository --apply -f
+        says 'It must stay compact'
+    done
+    grep compact "$H/config/topics/__transaction_state"
+    review -o noguard || [ $? = 1 ]
+    apply -f -o noguard
+    grep delete "$H/config/topics/__transaction_state"
+}
+
 @test "a new file's ending .json gets a warning, because it is part of Kafka's name" {
     acl "$ACLS/Topic/orders.json" Deny:bert
     acl "$ACLS/Topic/json" Deny:bert

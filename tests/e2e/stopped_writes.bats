@@ -36,11 +36,14 @@ Set or remove any other*|:|echo producer_byte_rate=1 >>config/clients/$T
 Set or remove any other*|echo producer_byte_rate=1 >config/clients/$T|echo producer_byte_rate= >>config/clients/$T
 Set a config that*stop clients*|fill|echo min.insync.replicas=3 >>config/topics/$T
 *worse value*has messages|fill|echo retention.ms=7 >>config/topics/$T
-*worse value*has messages|fill; set_key retention.ms=-1|echo retention.ms= >>config/topics/$T
+*worse value*has messages|fill; set_key retention.ms=-1|echo -retention.ms >>config/topics/$T
 *worse value*has messages|fill|echo log.retention.bytes=7 >>'config/brokers/<default>'
 *worse value*is empty|:|echo retention.ms=7 >>config/topics/$T
 Drop a protected key*|set_key retention.ms=-1|rm config/topics/$T
 Drop a protected key*|set_key retention.ms=-1|echo '{"version":1,"config":{}}' >config/topics/$T
+Drop a protected key*|set_key retention.ms=-1|echo retention.ms= >>config/topics/$T
+Drop a protected key*|password|echo SCRAM-SHA-256= >>config/users/$T/.data
+Let a compacted internal*|:|echo cleanup.policy=delete >>config/topics/__transaction_state
 Rewind a group|fill; commit 50|echo "$T 0 10" >>.state/groups/$T/offsets
 Make a group skip*|fill; commit 50|echo "$T 0 60" >>.state/groups/$T/offsets
 Make a group skip*|fill; commit 50|echo "$T 0 none" >>.state/groups/$T/offsets
@@ -56,7 +59,7 @@ Drop a Deny*|acl Allow a; acl Deny b|cat "$W/only-a" >kafka-acl/Topic/$T
 Drop a Deny*|acl Allow a|rm kafka-acl/Topic/$T
 Set a new password*|:|mkdir config/users/$T; echo 'SCRAM-SHA-256=[password=new]' >>config/users/$T/.data
 Replace or remove a password*|password|echo 'SCRAM-SHA-256=[password=new]' >>config/users/$T/.data
-Replace or remove a password*|password|echo SCRAM-SHA-256= >>config/users/$T/.data
+Replace or remove a password*|password|echo -SCRAM-SHA-256 >>config/users/$T/.data
 Move partitions*|fill|plan $T 0 1,3 >admin/reassign_partitions
 Move partitions*|fill; begin_move|rm admin/reassign_partitions
 Elect*|end_moves; plan $T 0 2,1 >admin/reassign_partitions|cat .state/plans/preferred_leaders >admin/preferred_replica_election

@@ -53,7 +53,7 @@ move() {
 }
 
 # steps KEY: the values that the script writes to the key, in its order. A removal shows as a dash.
-steps() { sed -n "s/^then echo '\?$1=\([0-9]*\).*/\1/p" .state/undo | sed 's/^$/-/' | xargs; }
+steps() { sed -n "s/^then echo '\?$1=\([0-9]\+\).*/\1/p; s/^then echo -$1 .*/-/p" .state/undo | xargs; }
 
 @test "consecutive writes of one key are one step, so the script does not pass through a typo" {
     topic u '{"0":[1]}'

@@ -57,7 +57,7 @@ def check(c, *cases):
 def a_cut_by_time_between_segments_is_counted_exactly(c):
     check(c, Case('cut_between', KEEP, FIFTEEN_DAYS, 30, 30),
           Case('cut_nothing', KEEP, f'retention.ms={40 * DAY}', 0, 0),
-          Case('cut_to_default', KEEP, 'retention.ms=', 70, 70),
+          Case('cut_to_default', KEEP, '-retention.ms', 70, 70),
           Case('cut_trimmed', KEEP, FIFTEEN_DAYS, 15, 15, trimmed=15),
           Case('cut_partitions', KEEP, FIFTEEN_DAYS, 37, 37, (FOUR_SEGMENTS, [(7, 30)], [(9, 1)], [])),
           Case('cut_disordered', KEEP, FIFTEEN_DAYS, 10, 10, ([(10, 30), (20, 1), (40, 30)],)))
@@ -75,6 +75,6 @@ def a_cut_inside_a_segment_or_by_size_gives_an_upper_bound(c):
 @story_on('real')
 def the_end_of_compaction_is_counted_by_the_limits_that_then_apply(c):
     check(c, Case('uncompacted', COMPACT, 'cleanup.policy=delete', 70, 70),
-          Case('uncompacted_by_age', f'{COMPACT} {FIFTEEN_DAYS}', 'cleanup.policy=', 30, 30),
+          Case('uncompacted_by_age', f'{COMPACT} {FIFTEEN_DAYS}', '-cleanup.policy', 30, 30),
           Case('uncompacted_by_size', f'{COMPACT} {KEEP} retention.bytes=13000', 'cleanup.policy=delete', 150, 30),
           Case('still_compacted', f'{COMPACT} {KEEP}', 'retention.ms=7', 0, 0))

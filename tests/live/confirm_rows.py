@@ -140,7 +140,7 @@ class RemovedRetention(Expiry):
     appends = True
 
     def text(self):
-        return 'retention.ms='
+        return '-retention.ms'
 
     def line(self):
         return rf'retention.ms -1 -> {7 * DAY} \(default\); {self.expiry()}'
@@ -273,7 +273,7 @@ class RemovedCredential(Access):
     appends = True
 
     def text(self):
-        return 'SCRAM-SHA-256='
+        return '-SCRAM-SHA-256'
 
     def line(self):
         return f'user {self.name} loses its credential SCRAM-SHA-256'

@@ -112,7 +112,7 @@ def the_controllers_unclean_elections_count(c):
     c.refused(write_plan('exposed', [1]), 'EBUSY', 'an unclean election')
     with confirming(c, 'noguard'):
         find('leader without any messages', hold(c, write_plan('exposed', [1]))[1])
-        find('false -> true', hold(c, f'echo {UNCLEAN}= >> config/topics/awake')[1])
+        find('false -> true', hold(c, f'echo -{UNCLEAN} >> config/topics/awake')[1])
 
 
 def uncommitted_messages_are_not_zero(c):

@@ -13,7 +13,7 @@ REQUESTS = (
     'find . -type f -size +0 | sort', 'grep -r . config kafka-acl kafka-acl-extended | sort', 'cat config/groups/billing',
     'cat .state/admin/topics', 'cat .state/tables/acls', 'cat .state/check', 'cat .state/topics/team.a/access',
     'grep -v ^kafkafs_data_age .state/metrics', 'cat .state/plans/balance', 'cat .state/brokers/1/safe_to_stop',
-    'echo retention.ms=7 >>config/topics/team.a', 'echo retention.ms= >>config/topics/team.a', 'echo flush.ms=7 >>config/topics/team.b',
+    'echo retention.ms=7 >>config/topics/team.a', 'echo -retention.ms >>config/topics/team.a', 'echo flush.ms=7 >>config/topics/team.b',
     'mkdir admin/delete_topics/team.a', 'echo "team.a 0 50" >.state/admin/delete_records', 'echo "team.a 0 90" >.state/groups/billing/offsets',
     'echo "Deny Read * User:team" >>kafka-acl/Topic/team.a', 'echo producer_byte_rate= >>config/users/team/.data')
 # This prints what the request says, its status, and the preview of a held write without its id.

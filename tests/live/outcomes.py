@@ -176,5 +176,5 @@ def a_cordoned_broker_gets_no_new_replicas(c):
         c.shows('replica-counts uncordoned', '1/1/1/1')
         assert '2' not in c.ask('replicas uncordoned')
     finally:
-        c.sh('echo cordoned.log.dirs= >> config/brokers/2')
+        c.sh('echo -cordoned.log.dirs >> config/brokers/2')
     assert not c.exists(PLAN)

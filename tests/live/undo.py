@@ -96,7 +96,7 @@ def the_script_and_the_logs_hold_no_secret(c):
     c.given('set-password dora secret')
     c.mount()
     credential = json.loads(c.read(file))['config']['SCRAM-SHA-256']
-    c.sh(f'echo producer_byte_rate=77 > {file}; echo SCRAM-SHA-256= >> {file}')
+    c.sh(f'echo producer_byte_rate=77 > {file}; echo -SCRAM-SHA-256 >> {file}')
     text = run_undo(c) + c.sh('cat .state/events .state/errors "$W/kafkafs.log"')
     for field in 'salt', 'stored_key', 'server_key':
         assert find(f'{field}=([^,=]+)', credential) not in text

@@ -20,7 +20,8 @@ static char *file_of(const struct entity_update *u)
 
 char *config_command(const struct entity_update *u, const char *key, const char *value)
 {
-    g_autofree char *file = file_of(u), *line = g_strconcat(key, "=", value ? value : "", "\n", NULL);
+    g_autofree char *file = file_of(u);
+    g_autofree char *line = value ? g_strconcat(key, "=", value, "\n", NULL) : g_strconcat("-", key, "\n", NULL);
     return undo_write_command(line, strlen(line), ">>", file);
 }
 
@@ -58,7 +59,7 @@ static const char *why_not_restorable(const struct entity_update *u, const char 
     g_autofree char *encoded = config_encoded_path(&u->entity.dialect, u->path),
                     *trimmed = old ? g_strstrip(g_strdup(old)) : NULL;
     if (strpbrk(key, "=# \t\n\"") || strstr(key, TEXT_NUL) ||
-            (old && (!*trimmed || strchr(old, '\n') || strstr(old, TEXT_NUL))))
+            (old && (*key == '-' || !*trimmed || strchr(old, '\n') || strstr(old, TEXT_NUL))))
         return "cannot be written as a line";
     if (old && protected_is_secret(&u->entity, key))
         return "is secret";

@@ -157,7 +157,7 @@ static int guard_protected_keys(const struct admin *a, struct entity_update *u, 
     g_autoptr(GPtrArray) keys = config_changed_keys(u->before, u->after);
     for (guint i = 0; i < keys->len; i++) {
         const char *key = keys->pdata[i], *value = g_hash_table_lookup(u->before, key);
-        bool meant = g_hash_table_contains(u->after, key) || (op->scope == SCOPE_KEYS && !op->maybe_cut);
+        bool meant = g_hash_table_contains(u->after, key) || config_removes_on_purpose(op, key);
         g_autofree char *why = meant ? NULL : protected_reason(a, &u->entity, key, value);
         if (!why)
             continue;
@@ -166,9 +166,12 @@ static int guard_protected_keys(const struct admin *a, struct entity_update *u, 
             continue;
         }
         g_autofree char *command = config_command(u, key, NULL);
+        const char *hint = op->scope == SCOPE_NODE   ? "To replace the file, use cp, not mv. "
+                           : op->scope == SCOPE_KEYS ? "The value is empty, as from an unset variable. "
+                                                     : "";
         if (op->scope != SCOPE_LINES)
-            return explain(EPERM, ret_why, "%s is protected: %s. %sTo remove the key: %s", text_clip(key), why,
-                    op->scope == SCOPE_NODE ? "To replace the file, use cp, not mv. " : "", command);
+            return explain(
+                    EPERM, ret_why, "%s is protected: %s. %sTo remove the key: %s", text_clip(key), why, hint, command);
         plan_warn(plan, "%s is protected and was kept: %s. To remove it: %s", text_clip(key), why, command);
         g_hash_table_insert(u->after, g_strdup(key), g_strdup(value));
     }
@@ -215,7 +218,12 @@ void config_guard(const struct admin *a, void *state, struct plan *plan)
     int err = u->op->temporary ? 0 : guard_protected_keys(a, u, plan, &why);
     if (err != 0)
         plan_refuse_with(plan, err, why);
-    else if ((u->op->document || u->is_part) && u->node.shown != u->node.now)
+    if (protected_compaction_ends(a, &u->entity, u->before, u->after))
+        plan_refuse(plan, EPERM,
+                "cleanup.policy would have delete, so Kafka would delete old records of this internal topic, in which "
+                "%s. It must stay compact. If you mean that, use -o noguard",
+                lookup_dependents(u->entity.name));
+    else if (err == 0 && (u->op->document || u->is_part) && u->node.shown != u->node.now)
         refuse_stale_value(u, plan);
     if (plan->type == PLAN_TXN && !u->op->validate_only)
         warn_of_unknown_unclean_default(a, u, plan);

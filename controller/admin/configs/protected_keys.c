@@ -177,6 +177,19 @@ char *protected_reason(const struct admin *a, const struct config_entity *e, con
     return why;
 }
 
+/* Kafka compacts the offsets and transaction topics in every release. For other internal topics, the override tells. */
+bool protected_compaction_ends(
+        const struct admin *a, const struct config_entity *e, GHashTable *before, GHashTable *after)
+{
+    static const char key[] = "cleanup.policy", *const always[] = {"__consumer_offsets", "__transaction_state", NULL};
+    const char *old = g_hash_table_lookup(before, key), *value = g_hash_table_lookup(after, key);
+    if (!a->write->is_guarded || e->kind != ENTITY_TOPIC || !lookup_is_internal(e->name) ||
+            (old ? strstr(old, "delete") != NULL : !g_strv_contains(always, e->name)))
+        return false;
+    g_autofree char *worse_default = old && !value ? protected_reason(a, e, key, old) : NULL;
+    return worse_default || (value && strstr(value, "delete"));
+}
+
 bool protected_override_is_worse(
         const struct admin *a, const struct config_entity *e, const char *key, const char *value)
 {

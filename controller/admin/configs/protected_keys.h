@@ -32,6 +32,10 @@ bool protected_override_is_worse(
 /* Returns whether `value` is worse than the fallback, or true if that is unknown. The topic need not exist yet. */
 bool protected_value_is_worse_than_default(
         const struct admin *a, const struct config_entity *e, const char *key, const char *value);
+/* Returns whether the guards must refuse this change of a config, because it gives a compacted internal topic a
+ * cleanup.policy with `delete`, or may do so. It may ask the brokers. */
+bool protected_compaction_ends(
+        const struct admin *a, const struct config_entity *e, GHashTable *before, GHashTable *after);
 /* Returns the dynamic broker key that supplies the fallback of a protected key, or NULL if there is none. */
 const char *protected_fallback_key(const struct config_entity *e, const char *key);
 /* Returns whether the value must stay out of logs. As in Kafka, that includes unknown broker keys, which may be a

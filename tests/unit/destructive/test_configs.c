@@ -23,7 +23,7 @@ static void test_an_appended_line_changes_one_key(void **state)
 {
     fake_mount(MOUNT_WRITE);
     assert_sends(fs_append(ORDERS, "segment.ms=60000\n"), ALTER_TOPIC("orders", SET("segment.ms", "60000")));
-    assert_sends(fs_append(ORDERS, "retention.ms=\n"), ALTER_TOPIC("orders", DELETE("retention.ms")));
+    assert_sends(fs_append(ORDERS, "-retention.ms\n"), ALTER_TOPIC("orders", DELETE("retention.ms")));
     assert_sends(
             fs_append("/config/brokers/2", "log.retention.ms=7\n"), ALTER_BROKER("2", SET("log.retention.ms", "7")));
 }
@@ -32,6 +32,72 @@ static void test_dropping_a_protected_key_by_omission_is_guarded(void **state)
 {
     fake_mount(MOUNT_WRITE);
     assert_refused(fs_write(ORDERS, "{'version':1,'config':{'segment.ms':'60000'}}"), EPERM, "retention.ms");
+}
+
+static void test_an_empty_value_drops_only_an_unprotected_key(void **state)
+{
+    fake_set_config("topics/orders", "segment.ms", "60000");
+    fake_set_config("brokers/2", "log.retention.ms", "-1");
+    fake_mount(MOUNT_CONFIRM);
+    assert_refused(fs_append(ORDERS, "retention.ms= \n"), EPERM, "echo -retention.ms >> config/topics/orders");
+    assert_refused(fs_append(ORDERS, "-segment.ms\nretention.ms=\n"), EPERM, "unset variable");
+    assert_refused(fs_append("/config/brokers/2", "log.retention.ms=\n"), EPERM, "echo -log.retention.ms >>");
+    assert_string_equal(fs_held(), "");
+    assert_sends(fs_append(ORDERS, "segment.ms=\n"), ALTER_TOPIC("orders", DELETE("segment.ms")));
+}
+
+static void test_without_guards_an_empty_value_drops_any_key(void **state)
+{
+    fake_mount(MOUNT_NOGUARD);
+    assert_sends(fs_append(ORDERS, "retention.ms=\r\n"), ALTER_TOPIC("orders", DELETE("retention.ms")));
+}
+
+static void test_mistyped_lines_name_their_cause(void **state)
+{
+    static const char *const cases[][3] = {{ORDERS, "-\n", ": -KEY"}, {ORDERS, "- retention.ms\n", ": -KEY"},
+            {ORDERS, "-retention.ms=-1\n", ": -KEY"}, {ORDERS, "-retention.ms segment.ms\n", ": -KEY"},
+            {ORDERS, "-retention.mss\n", "did you mean retention.ms?"},
+            {"/config/brokers/2", "-retention.ms\n", "did you mean log.retention.ms?"},
+            {ORDERS, "log.retention.hours=24\n", "Set retention.ms instead, in milliseconds"},
+            {"/config/brokers/<default>", "log.retention.minutes=5\n", "multiply the value by 60000"},
+            {"/config/brokers/2", "log.roll.hours=5\n", "Set log.roll.ms instead"},
+            {ORDERS, "  flush.ms=5 sensitive=false synonyms={DYNAMIC_TOPIC_CONFIG:flush.ms=5}\n", "--describe"},
+            {ORDERS, "Dynamic configs for topic orders are:\n", "--describe"},
+            {"/config/users/u", "Quota configs for user-principal 'u' are producer_byte_rate=5.0\n", "--describe"},
+            {ORDERS, "# Dynamic configs for orders\nflush.ms\n", "neither JSON nor key=value"}};
+    fake_mount(MOUNT_WRITE);
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++)
+        assert_refused(fs_append(cases[i][0], cases[i][1]), EINVAL, cases[i][2]);
+    assert_refused(fs_write("/config/brokers/2", "{'version':1,'config':{'log.retention.hours':'1'}}"), EINVAL,
+            "Set log.retention.ms instead");
+}
+
+static void test_a_compacted_internal_topic_stays_compacted(void **state)
+{
+    const char *offsets = "/config/topics/__consumer_offsets", *why = "It must stay compact";
+    fake_add_topic("__transaction_state", 1, "12", 0);
+    fake_add_topic("__share_group_state", 1, "12", 0);
+    fake_set_config("topics/__consumer_offsets", "cleanup.policy", "compact");
+    fake_set_config("topics/__share_group_state", "retention.ms", "-1");
+    fake_mount(MOUNT_WRITE);
+    assert_refused(fs_append(offsets, "cleanup.policy=[compact, delete]\n"), EPERM, why);
+    assert_refused(fs_append(offsets, "-cleanup.policy\n"), EPERM, why);
+    assert_refused(fs_write(offsets, "cleanup.policy=delete\n"), EPERM, why);
+    assert_refused(fs_write(offsets, "{'version':1,'config':{'cleanup.policy':'delete'}}"), EPERM, why);
+    assert_refused(fs_append("/config/topics/__transaction_state", "cleanup.policy=delete\n"), EPERM, why);
+    assert_sends(fs_append(offsets, "flush.ms=5\n"), ALTER_TOPIC("__consumer_offsets", SET("flush.ms", "5")));
+    assert_sends(fs_append("/config/topics/__share_group_state", "cleanup.policy=delete\n"),
+            ALTER_TOPIC("__share_group_state", SET("cleanup.policy", "delete")));
+}
+
+static void test_a_held_file_replaces_only_writes_of_the_keys_that_it_changes(void **state)
+{
+    fake_mount(MOUNT_CONFIRM_ALL);
+    assert_held(fs_append(ORDERS, "flush.ms=5\n"), "flush.ms");
+    assert_held(fs_append(ORDERS, "segment.ms=60000\n"), "(1 minute)");
+    assert_held(fs_write(ORDERS, "retention.ms=-1\nsegment.ms=120000\n"), "(2 minutes)");
+    assert_contains(fs_held(), "flush.ms");
+    assert_null(strstr(fs_held(), "(1 minute)"));
 }
 
 static void test_a_shorter_retention_is_validated_and_held(void **state)
@@ -75,7 +141,7 @@ static void test_a_removed_key_gets_the_worst_default_of_its_brokers(void **stat
 {
     fake_set_config("files/3", "log.retention.ms", TEN_HOURS);
     fake_mount(MOUNT_CONFIRM);
-    assert_held(fs_append(ORDERS, "retention.ms=\n"), "up to 160 of 180 messages expire");
+    assert_held(fs_append(ORDERS, "-retention.ms\n"), "up to 160 of 180 messages expire");
     assert_sends(fs_confirm(), ALTER_TOPIC("orders", DELETE("retention.ms")));
 }
 
@@ -127,6 +193,11 @@ int main(void)
     const struct CMUnitTest tests[] = {
             FAKE_TEST(test_an_appended_line_changes_one_key),
             FAKE_TEST(test_dropping_a_protected_key_by_omission_is_guarded),
+            FAKE_TEST(test_an_empty_value_drops_only_an_unprotected_key),
+            FAKE_TEST(test_without_guards_an_empty_value_drops_any_key),
+            FAKE_TEST(test_mistyped_lines_name_their_cause),
+            FAKE_TEST(test_a_compacted_internal_topic_stays_compacted),
+            FAKE_TEST(test_a_held_file_replaces_only_writes_of_the_keys_that_it_changes),
             FAKE_TEST(test_a_shorter_retention_is_validated_and_held),
             FAKE_TEST(test_all_messages_can_be_too_old),
             FAKE_TEST(test_a_size_limit_counts_the_larger_partitions),

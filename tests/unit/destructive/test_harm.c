@@ -218,7 +218,7 @@ static void a_default_minimum_spares_the_topics_that_have_their_own(void **state
     fake_set_config("topics/u", "min.insync.replicas", "1");
     assert_ok(fs_append("/config/brokers/<default>", "min.insync.replicas=2\n"));
     assert_contains(fs_errors(), "is above the in-sync replicas of t-0, so");
-    assert_ok(fs_append("/config/topics/u", "min.insync.replicas=\n"));
+    assert_ok(fs_append("/config/topics/u", "-min.insync.replicas\n"));
     assert_contains(fs_errors(), "(2) is above the in-sync replicas of u-0, so");
 }
 

@@ -26,7 +26,7 @@ static void test_a_credential_that_is_not_found_may_have_been_removed(void **sta
     fake.scram_user = "app";
     fake_mount(MOUNT_WRITE);
     fake.refusal = (struct fake_refusal){&AlterUserScramCredentialsRequest_message, NULL, KERR_RESOURCE_NOT_FOUND, 1};
-    assert_unknown(fs_append("/config/users/app", "SCRAM-SHA-512=\n"), ENOENT);
+    assert_unknown(fs_append("/config/users/app", "-SCRAM-SHA-512\n"), ENOENT);
 }
 
 static void test_a_topic_that_exists_may_have_been_created(void **state)

@@ -122,7 +122,7 @@ static void a_restored_rate_gets_a_warning(void **state)
     assert_int_equal(count_of(fs_errors(), "was restored"), 1);
     assert_contains(fs_errors(),
             "WARN /config/brokers/1: the earlier rate 700 was restored, although no move uses it. If an "
-            "earlier plan has left it: echo leader.replication.throttled.rate= >> config/brokers/1");
+            "earlier plan has left it: echo -leader.replication.throttled.rate >> config/brokers/1");
 }
 
 static void small_moves_keep_the_rates_between_them_but_the_lists_do_not_fill_up(void **state)

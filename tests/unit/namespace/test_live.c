@@ -144,9 +144,9 @@ static void test_protected_keys(void **state)
     };
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
         g_autofree char *stored = g_strdup_printf(CONFIG(PAIR("%s", "%s")), cases[i].key, cases[i].value);
-        g_autofree char *refusal = g_strdup_printf("EPERM: *: echo %s= >> config/topics/full", cases[i].key);
+        g_autofree char *refusal = g_strdup_printf("EPERM: *: echo -%s >> config/topics/full", cases[i].key);
         g_autofree char *kept = g_strdup_printf("set " FULL "@1 %s;* was kept*", stored);
-        g_autofree char *removal = g_strdup_printf("%s=\n", cases[i].key);
+        g_autofree char *removal = g_strdup_printf("-%s\n", cases[i].key);
         const char *emptied = "set " FULL "@1 " CONFIG("") ";*";
         node(FULL, stored, 1, 0);
         all_files(cases[i].broker_key, cases[i].broker_value, 0);
@@ -185,9 +185,9 @@ static void test_secrets(void **state)
 {
     node("/config/users/anna", CONFIG(PAIR("SCRAM-SHA-256", "sesame")), 1, 0);
     check(REQ_SET, "/config/users/anna", "producer_byte_rate=5\n",
-            "set *sesame* | *kept* | *undoes it: echo producer_byte_rate= >> config/users/anna/.data | *");
+            "set *sesame* | *kept* | *undoes it: echo -producer_byte_rate >> config/users/anna/.data | *");
     guarded(REQ_SET, "/config/users/anna", CONFIG(""), "EPERM: *secret*");
-    check(REQ_APPEND, "/config/users/anna", "SCRAM-SHA-256=\n", "*undoes it: nothing, *is secret*");
+    check(REQ_APPEND, "/config/users/anna", "-SCRAM-SHA-256\n", "*undoes it: nothing, *is secret*");
     check(REQ_SET, "/config/users/anna", NULL, "EPERM: *kafka-configs.sh*");
     check(REQ_APPEND, "/config/brokers/1", "listener.name.x.ssl.key.password=sesame\n", "EPERM: *kafka-configs.sh*");
     check(REQ_APPEND, "/config/brokers/1", "plugin.token=sesame\n", "create *");

@@ -96,7 +96,7 @@ static void test_the_topic_tells_a_default_that_the_brokers_do_not(void **state)
     assert_held(fs_append(ORDERS, "retention.ms=3600000\n"), "retention.ms 36000000 (10 hours, default) -> 3600000");
     assert_applies(ORDERS, "retention.ms=72000000\n");
     /* The override now hides the default. */
-    assert_held(fs_append(ORDERS, "retention.ms=\n"), "unknown");
+    assert_held(fs_append(ORDERS, "-retention.ms\n"), "unknown");
 }
 
 /* The brokers' files set the retention in hours, which the service does not describe. */

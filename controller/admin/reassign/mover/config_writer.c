@@ -171,7 +171,7 @@ static int add_change(struct config_writer *w, const char *path, GPtrArray *chan
         if (restored & 1U << side)
             journal_error(w->mover->config.admin->errors, 0, path,
                     "the earlier rate %s was restored, although no move uses it. If an earlier plan has left it: "
-                    "echo %s= >> %s",
+                    "echo -%s >> %s",
                     text_clip(g_hash_table_lookup(config, throttle_rate_keys[side])), throttle_rate_keys[side],
                     path + 1);
     struct throttle_change *c = throttle_ledger_change(w->mover->state.ledger, path, reading);
