@@ -9,8 +9,10 @@ MIN_ISR = 'min.insync.replicas'
 
 
 class TwoRacks(Kraft):
+    third_rack = 'b'
+
     def properties(self, node):
-        return {**super().properties(node), 'broker.rack': 'b' if node == 3 else 'a'}
+        return {**super().properties(node), 'broker.rack': self.third_rack if node == 3 else 'a'}
 
 
 def deploy(c, name, kind, **entry):
@@ -51,6 +53,18 @@ def the_minimum_of_the_brokers_is_above_the_running_brokers(c):
     takes_messages(c, 'overridden', config={MIN_ISR: 2})
 
 
+def a_fenced_broker_takes_the_place_of_a_cordoned_one(c):
+    c.servers.third_rack = 'a'
+    c.servers.start(3)
+    c.shows('brokers', '1 2 3')
+    c.servers.stop(3)
+    c.shows('brokers', '1 2')
+    takes_messages(c, 'uncordoned', replication_factor=2, config={MIN_ISR: 2})
+    c.given('set-config brokers/2 cordoned.log.dirs=*')
+    eventually(lambda: find('^error', c.ask('move uncordoned 2,1')))  # The controller learns of it by a heartbeat.
+    refuses_messages(c, 'cordoned', replication_factor=2, config={MIN_ISR: 2})
+
+
 @suite('new-topic-risks', stage='extended')
 def with_a_stopped_broker(run):
     c = run.cluster(Real, run.judge('4.4.0'), 'new-topic-risks')
@@ -60,5 +74,6 @@ def with_a_stopped_broker(run):
     c.source = f'kafka://{c.address(1)}'
     c.attach()
     for test in (a_replica_on_a_fenced_broker_is_no_risk_by_itself, the_minimum_of_the_topic_is_above_the_running_brokers,
-                 a_rack_without_a_running_broker_still_gets_a_replica, the_minimum_of_the_brokers_is_above_the_running_brokers):
+                 a_rack_without_a_running_broker_still_gets_a_replica, the_minimum_of_the_brokers_is_above_the_running_brokers,
+                 a_fenced_broker_takes_the_place_of_a_cordoned_one):
         run.test(f'{c.name}: {test.__name__.replace("_", " ")}', test, c)

@@ -1,7 +1,7 @@
 """The plans of .state/plans, applied to a cluster whose messages a consumer then reads."""
 import json
 
-from story import PLAN, equal, eventually, story
+from story import PLAN, equal, eventually, story, story_on
 
 ORDER = -3  # balance moves every topic, and the stories after these expect theirs where they put them
 NEEDS = 'primary',
@@ -66,6 +66,17 @@ def balance_evens_out_the_brokers_and_loses_no_message(c):
     keeps_messages(c, 'lopsided', 4)
     restore(c, before)
     remove(c, 'lopsided')
+
+
+@story_on('kraft')
+def balance_fails_while_a_broker_is_down(c):
+    c.servers.stop(2)
+    c.connect(c.brokers)
+    c.shows('brokers', '1')
+    c.settle()
+    c.refused('cat .state/plans/balance', 'EBUSY', r'broker 2 has replicas but is down.* \.state/plans/drain/2')
+    c.revive()
+    eventually(lambda: planned(c, 'balance'))
 
 
 @story
