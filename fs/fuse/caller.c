@@ -174,18 +174,29 @@ bool caller_has_signal(fuse_req_t req)
     return !status || (pending_signals(status) & ~harmless) != 0;
 }
 
-bool process_is_told_to_end(pid_t pid, bool otherwise)
+/* The signals in `also` count even if the process handles them. */
+static bool has_ending_signal(pid_t pid, uint64_t also, bool otherwise)
 {
     const uint64_t job_control =
             SIGNAL_BIT(SIGCONT) | SIGNAL_BIT(SIGSTOP) | SIGNAL_BIT(SIGTSTP) | SIGNAL_BIT(SIGTTIN) | SIGNAL_BIT(SIGTTOU);
-    const uint64_t requests_to_end =
-            SIGNAL_BIT(SIGHUP) | SIGNAL_BIT(SIGINT) | SIGNAL_BIT(SIGQUIT) | SIGNAL_BIT(SIGTERM);
     g_autofree char *status = proc_read(proc_pid(pid), "status", NULL);
     if (!status)
         return otherwise;
     uint64_t handled = signals_after(status, "\nSigCgt:") | signals_after(status, "\nSigBlk:");
     uint64_t fatal = ~(handled | NEWS_SIGNALS | job_control);
-    return (pending_signals(status) & ~signals_after(status, "\nSigIgn:") & (fatal | requests_to_end)) != 0;
+    return (pending_signals(status) & ~signals_after(status, "\nSigIgn:") & (fatal | also)) != 0;
+}
+
+bool process_is_told_to_end(pid_t pid, bool otherwise)
+{
+    const uint64_t requests_to_end =
+            SIGNAL_BIT(SIGHUP) | SIGNAL_BIT(SIGINT) | SIGNAL_BIT(SIGQUIT) | SIGNAL_BIT(SIGTERM);
+    return has_ending_signal(pid, requests_to_end, otherwise);
+}
+
+bool process_has_fatal_signal(pid_t pid)
+{
+    return has_ending_signal(pid, 0, /* otherwise= */ false);
 }
 
 /* Fields of /proc/PID/stat, counted behind the name (proc(5): 5, 8, 9, 22 and 52). */

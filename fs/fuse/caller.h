@@ -21,6 +21,8 @@ bool caller_has_signal(fuse_req_t req);
  * FUSE request takes no signal, not even SIGKILL, and the kernel reports only the first. `otherwise`: the result if
  * /proc does not tell. */
 bool process_is_told_to_end(pid_t pid, bool otherwise);
+/* Returns whether the thread is known to die as soon as its request has a reply. */
+bool process_has_fatal_signal(pid_t pid);
 /* Is it in the foreground process group of this session's terminal? */
 bool process_is_in_foreground(pid_t pid, pid_t session);
 /* Has it been killed by a signal, and closes its files for that reason? */

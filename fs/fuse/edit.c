@@ -61,6 +61,7 @@ void edit_free(struct edit *e)
     bytes_unref(e->patched);
     bytes_unref(e->shown);
     g_free(e->reason);
+    g_free(e->early.path);
     g_clear_pointer(&e->restoration.paths, g_ptr_array_unref);
     g_free(e->restoration.names);
     g_free(e->restoration.lost_value);
@@ -200,7 +201,10 @@ static void advance(struct edit *e, enum edit_state from, enum edit_state state)
             break;
         }
         case EDIT_PLANNING:
-            state = edit_make_plan(e);
+            if (e->early.is_sent && !e->has_changed)
+                state = edit_decide(e, ECANCELED, "this change was not made, because its writer was killed");
+            else
+                state = edit_make_plan(e);
             break;
         case EDIT_AWAITS_STORE:
             send_to_store(e);
@@ -236,6 +240,10 @@ static void advance(struct edit *e, enum edit_state from, enum edit_state state)
                     &(struct waiting_change){e->req, edit_subject(e), &e->gen, e->requester, &e->watch, work_ended, e});
             return;
         case EDIT_DONE:
+            if (e->call != CALL_LAST_CLOSE)
+                early_reply_forbid(e->req);
+            if (e->early.is_sent && (e->call == CALL_NAME_CHANGE || e->call == CALL_CREATE))
+                notify_failed_edit(m->notifier, e);
             callers_end_edit(e);
             e->finish(e, e->err);
             count_edit(m, -1);
@@ -251,6 +259,10 @@ void edit_submit(struct edit *e)
     g_assert(e->path || e->new_path);
     count_edit(e->mount, 1);
     callers_begin_edit(e);
+    e->early.path = g_strdup(edit_target(e));
+    e->early.requester = e->requester;
+    if (e->call != CALL_LAST_CLOSE)
+        early_reply_allow(e->req, &e->early);
     begin_step(e, 0);
     advance(e, EDIT_NEW, e->reason ? EDIT_FAILED : EDIT_READY);
 }

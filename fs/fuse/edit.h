@@ -8,6 +8,7 @@
  */
 #include <string.h>
 #include "fs/fuse/callers/rules.h"
+#include "fs/fuse/interrupts.h"
 #include "fs/fuse/waits.h"
 
 /*
@@ -124,6 +125,7 @@ struct edit {
     struct bytes *shown;   /* the value in the tree before the latest plan; may be NULL */
     struct zstat seen;     /* of the node that the latest plan was made from */
     struct work_watch watch;
+    struct early_reply early;
     bool was_dropped;    /* It has failed although its change is stored. */
     uint64_t errors_end; /* the end of `.state/errors` when the command began */
 };

@@ -65,6 +65,8 @@ struct mount {
      * delay those of `notifier`. */
     struct notifier *unlisted_notifier;
     struct worker *planner;          /* for plans that wait for a server */
+    struct worker *interrupts;       /* interrupts.h */
+    uint64_t interrupted;            /* the request that the FUSE thread's latest interrupt names */
     struct refresher *refresher;     /* NULL unless the store is polled */
     struct first_reads *first_reads; /* likewise */
     struct pending_list *pending;

@@ -10,7 +10,7 @@ callers_dep = declare_dependency(link_with: libcallers, dependencies: tree_dep)
 
 libfusefs = static_library('fusefs', files(
     'attr.c', 'browser.c', 'caller.c', 'computed.c', 'copy.c', 'edit.c', 'edit_plan.c', 'entry.c', 'first_read.c', 'gate.c',
-    'guardian.c', 'handle.c', 'inode.c', 'invalidate.c', 'last.c', 'listing.c', 'listing_reply.c', 'mount.c',
+    'guardian.c', 'handle.c', 'inode.c', 'interrupts.c', 'invalidate.c', 'last.c', 'listing.c', 'listing_reply.c', 'mount.c',
     'mountpoint.c', 'notify.c', 'ops_attr.c', 'ops_dir.c', 'ops_file.c', 'ops_name.c', 'ops_poll.c', 'ops_xattr.c',
     'outage.c', 'pending.c', 'question.c', 'refresher.c', 'refusal.c', 'reply.c', 'snapshot.c', 'stamps.c',
     'unlisted.c', 'virtual.c', 'virtual_entry.c', 'virtual_lines.c', 'virtual_names.c', 'virtual_write.c', 'waits.c',

@@ -17,6 +17,7 @@
 #include "fs/fuse/first_read.h"
 #include "fs/fuse/gate.h"
 #include "fs/fuse/guardian.h"
+#include "fs/fuse/interrupts.h"
 #include "fs/fuse/mountpoint.h"
 #include "fs/fuse/notify.h"
 #include "fs/fuse/pending.h"
@@ -42,7 +43,6 @@ static void op_init(void *userdata, struct fuse_conn_info *conn)
     conn->want &= ~(unsigned)(FUSE_CAP_READDIRPLUS_AUTO | FUSE_CAP_EXPORT_SUPPORT);
     conn->time_gran = 1;
     m->kernel_opens_directories = conn->capable & FUSE_CAP_NO_OPENDIR_SUPPORT;
-    atomic_store(&m->serving, true);
 }
 
 static const struct fuse_lowlevel_ops operations = {
@@ -114,6 +114,7 @@ static char *take_fuse_says(const char *otherwise)
 static void mount_free(struct mount *m)
 {
     prompts_free(m->prompts);
+    worker_free(m->interrupts);
     worker_free(m->planner);
     waits_free(m->waits);
     worker_free(m->last);
@@ -164,6 +165,7 @@ int mount_new(const struct mount_config *config, const char *const *options, siz
         m->first_reads = first_reads_new(m);
     }
     m->planner = worker_new("planner", edits_plan, NULL);
+    m->interrupts = worker_new("interrupts", interrupts_repeat, m);
     clock_gettime(CLOCK_REALTIME, &m->started);
     m->budget.max = MAX_ALL_STAGED;
     m->temps_budget.max = MAX_ALL_TEMPS;
@@ -352,6 +354,7 @@ static void stop_notices(struct mount *m)
 /* What is on its way is answered; then nothing of ours may touch the session any more. */
 static void finish(struct mount *m)
 {
+    g_clear_pointer(&m->interrupts, worker_free);
     progress_stop(m->progress);
     waits_close(m->waits);
     pending_list_close(m->pending);
@@ -371,6 +374,33 @@ static void finish(struct mount *m)
     guardian_end(); /* It could take the next mount for this one, if this process is killed while it shuts down. */
 }
 
+/* Without FUSE_PARALLEL_DIROPS, a lookup that waits for a broker blocks every other lookup in its directory, and those
+ * cannot even be killed. libfuse before 3.17 drops that flag, so its reply goes into a pipe first, and gets the flag
+ * here. No other thread uses the session before `serving` is set. Returns 0 or -errno. */
+static int handle_init(struct mount *m, const struct fuse_buf *request)
+{
+    const struct fuse_init_in *offer = (const void *)((const struct fuse_in_header *)request->mem + 1);
+    struct {
+        struct fuse_out_header header;
+        struct fuse_init_out init;
+        char later_fields[256];
+    } reply = {0};
+    int fd = fuse_session_fd(m->session), fds[2];
+    int device = fcntl(fd, F_DUPFD_CLOEXEC, 0);
+    if (device < 0 || pipe2(fds, O_CLOEXEC) < 0 || dup3(fds[1], fd, O_CLOEXEC) < 0)
+        return -errno;
+    fuse_session_process_buf(m->session, request);
+    dup3(device, fd, O_CLOEXEC);
+    close(device);
+    close(fds[1]);
+    ssize_t len = read(fds[0], &reply, sizeof reply);
+    close(fds[0]);
+    reply.init.flags |= offer->flags & FUSE_PARALLEL_DIROPS;
+    atomic_store(&m->serving, reply.header.error == 0);
+    (void)!write(fd, &reply, (size_t)MAX(len, 0)); /* If the connection has ended, the next read tells. */
+    return 0;
+}
+
 /* This is fuse_session_loop(), except that it notes for whom each request is handled. */
 static int handle_requests(struct mount *m)
 {
@@ -384,6 +414,14 @@ static int handle_requests(struct mount *m)
         if (rc <= 0)
             break;
         const struct fuse_in_header *header = buffer.mem; /* Without write_buf, libfuse does not splice. */
+        if (header->opcode == FUSE_INIT && !atomic_load(&m->serving)) {
+            rc = handle_init(m, &buffer);
+            if (rc < 0)
+                break;
+            continue;
+        }
+        if (header->opcode == FUSE_INTERRUPT)
+            interrupt_received(m, header);
         WORK_FOR(((struct requester){.exists = true, .pid = (pid_t)header->pid, .uid = header->uid}));
         pthread_mutex_lock(&m->handling);
         fuse_session_process_buf(session, &buffer);

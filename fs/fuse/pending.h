@@ -14,11 +14,11 @@ struct pending {
     atomic_uint refs;
     void (*free)(struct pending *p);
     void (*interrupted)(struct pending *p, fuse_req_t req); /* answers it; NULL: EINTR */
-    bool patient;         /* signals such as SIGCHLD do not interrupt it; nor does any after them */
-    pthread_mutex_t lock; /* protects `req` */
-    fuse_req_t req;       /* NULL: answered */
-    GList link;           /* in the list, while `req` is set */
-    bool linked;          /* the list's lock */
+    bool patient;                                           /* signals such as SIGCHLD do not interrupt it */
+    pthread_mutex_t lock;                                   /* protects `req` */
+    fuse_req_t req;                                         /* NULL: answered */
+    GList link;                                             /* in the list, while `req` is set */
+    bool linked;                                            /* the list's lock */
 };
 
 struct pending_list *pending_list_new(void);
