@@ -5,7 +5,10 @@
 #include <string.h>
 #include "controller/client/oauth.h"
 #include "fs/base/explain.h"
+#include "fs/base/input.h"
 #include "fs/net/settings.h"
+
+#define JAAS_OPTION "-Djava.security.auth.login.config="
 
 static int refuse(char **ret_why, const char *file, const char *key, const char *value, const char *instead)
 {
@@ -78,9 +81,52 @@ static int read_credentials(
         s->login = sasl_login_password(s->mechanism, user, password);
     if (s->login && strcmp(sasl_login_mechanism(s->login), s->mechanism) == 0)
         return 0;
-    return explain(-EINVAL, ret_why, "%s: sasl.mechanism=%s needs %s", file, s->mechanism,
-            jaas ? "username and password in sasl.jaas.config"
-                 : "sasl.jaas.config, or sasl.username and sasl.password");
+    const char *needs = "sasl.jaas.config, or sasl.username and sasl.password";
+    if (jaas)
+        needs = !get(settings, "sasl.jaas.config", NULL)
+                        ? "username and password in the section KafkaClient of the file that KAFKA_OPTS names"
+                        : "username and password in sasl.jaas.config";
+    return explain(-EINVAL, ret_why, "%s: sasl.mechanism=%s needs %s", file, s->mechanism, needs);
+}
+
+/* Kafka's scripts split KAFKA_OPTS at blanks, without regard to quotes. Java takes the last value, which can be a URL.
+ * A second = before it only excludes Java's other JAAS files. Returns NULL if there is none. */
+static char *jaas_file_of_tools(void)
+{
+    g_auto(GStrv) words = g_strsplit_set(g_getenv("KAFKA_OPTS") ?: "", " \t\n", -1);
+    const char *name = "";
+    for (char **word = words; *word; word++)
+        if (g_str_has_prefix(*word, JAAS_OPTION))
+            name = *word + strlen(JAAS_OPTION);
+    name += *name == '=';
+    return *name ? g_filename_from_uri(name, NULL, NULL) ?: g_strdup(name) : NULL;
+}
+
+/* Leaves `*ret` NULL if there is no JAAS login. Credentials with librdkafka's names also come before KAFKA_OPTS, which
+ * may be meant for other programs. */
+static int read_jaas(const char *file, GHashTable *settings, struct jaas **ret, char **ret_why)
+{
+    static const char *const own[] = {
+            "sasl.username", "sasl.kerberos.keytab", "sasl.kerberos.principal", "sasl.oauthbearer.client.id"};
+    const char *config = get(settings, "sasl.jaas.config", NULL);
+    if (config) {
+        *ret = jaas_parse(config, JAAS_PROPERTY, NULL);
+        return (*ret)->mistake ? explain(-EINVAL, ret_why, "%s: sasl.jaas.config: %s", file, (*ret)->mistake) : 0;
+    }
+    g_autofree char *path = jaas_file_of_tools(), *text = NULL, *why = NULL;
+    for (size_t i = 0; i < G_N_ELEMENTS(own); i++)
+        if (!path || get(settings, own[i], NULL))
+            return 0;
+    if (input_read_text(path, INPUT_MAX_SETTINGS, &text, &why) < 0)
+        return explain(-EINVAL, ret_why, "KAFKA_OPTS: %s", why);
+    g_autoptr(Jaas) jaas = jaas_parse(text, JAAS_FILE, "KafkaClient");
+    if (jaas->mistake)
+        return explain(-EINVAL, ret_why, "KAFKA_OPTS: %s: %s", path, jaas->mistake);
+    if (jaas->found)
+        *ret = g_steal_pointer(&jaas);
+    else
+        settings_warn("KAFKA_OPTS", path, NULL, "the file is not used, because it has no section KafkaClient");
+    return 0;
 }
 
 static int read_login(struct security *s, const struct client_config *client, GHashTable *settings, char **ret_why)
@@ -91,10 +137,9 @@ static int read_login(struct security *s, const struct client_config *client, GH
     /* AWS_MSK_IAM is a Java plugin. Other clients log in at the same listener with OAUTHBEARER. */
     bool iam = g_ascii_strcasecmp(mechanism, "AWS_MSK_IAM") == 0;
     s->mechanism = g_ascii_strup(iam ? "OAUTHBEARER" : mechanism, -1);
-    const char *config = get(settings, "sasl.jaas.config", NULL);
-    g_autoptr(Jaas) jaas = config ? jaas_parse(config, JAAS_PROPERTY, NULL) : NULL;
-    if (jaas && jaas->mistake)
-        return explain(-EINVAL, ret_why, "%s: sasl.jaas.config: %s", file, jaas->mistake);
+    g_autoptr(Jaas) jaas = NULL;
+    if (read_jaas(file, settings, &jaas, ret_why) < 0)
+        return -EINVAL;
     if (is_one_of(with_credentials, s->mechanism))
         return read_credentials(s, file, settings, jaas, ret_why);
     if (strcmp(s->mechanism, "OAUTHBEARER") != 0)

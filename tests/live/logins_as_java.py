@@ -1,7 +1,7 @@
 """The same properties file for Java's client and for kafkafs: both must log in as the same user, or both must fail.
 
 Each user may see one topic, so the broker tells who has logged in. Both run with the tickets and the keytab of `boss`
-in their environment."""
+in their environment, and with a JAAS file for `anna`, which only counts without sasl.jaas.config."""
 import contextlib
 import re
 
@@ -12,6 +12,13 @@ USERS = {'anna': 'anna', 'boss': 'boss', 'certified': 'CN=anna'}
 KRB5 = 'com.sun.security.auth.module.Krb5LoginModule required'
 # Java takes the first name for the broker's principal.
 HOSTS = '127.0.0.1 127.0.0.1 localhost broker.test broker.test. my_kafka b1.kafka a.b1.kafka\n'
+JAAS_FILE = '''KafkaServer { org.apache.kafka.common.security.scram.ScramLoginModule required username="boss" password="x"; };
+KafkaClient {
+    org.apache.kafka.common.security.scram.ScramLoginModule required // for the tools
+    username="anna"
+    password="secret";
+};
+'''
 MAKE_STORES = '''
 openssl pkcs12 -export -nomac -in anna.pem -inkey anna.key -passout pass:secret -out unsealed.p12
 openssl pkcs12 -export -in stranger.pem -inkey stranger.key -name stranger -passout pass:secret -out stranger.p12
@@ -38,6 +45,7 @@ def cases(certificate, sasl):
         return tls('127.0.0.1', f'ssl.keystore.location={file}', 'ssl.key.password=secret')
 
     return {
+        'the JAAS file of KAFKA_OPTS': ('127.0.0.1', 'SASL_SSL', [*sasl, 'sasl.mechanism=SCRAM-SHA-256'], 'anna', 'anna'),
         "a keytab beside another user's tickets": kerberos('useKeyTab=true keyTab="anna.keytab" principal="anna@TEST"', 'anna'),
         'the second principal of a keytab': kerberos('useKeyTab=true keyTab="both.keytab" principal=anna', 'anna'),
         'a principal that the keytab lacks': kerberos('useKeyTab=true keyTab="anna.keytab" principal=boss', 'no Kerberos ticket for boss: Keytab'),
@@ -68,7 +76,9 @@ class Comparison:
             equal(site.judge.ask(f'site add-acl of_{name} LITERAL {user} ALLOW'), 'none')
             eventually(lambda name=name, user=user: find(user, site.judge.ask(f'site acls of_{name}')))
         self.environment = {'KRB5CCNAME': f'FILE:{site.dir}/boss.tickets', 'KRB5_CLIENT_KTNAME': f'{site.dir}/boss.keytab'}
-        options = f'-Djava.security.krb5.conf={site.dir}/krb5.conf -Djdk.net.hosts.file={site.dir}/hosts'
+        (site.dir / 'jaas.conf').write_text(JAAS_FILE)
+        options = self.environment['KAFKA_OPTS'] = '-Djava.security.auth.login.config=jaas.conf'
+        options += f' -Djava.security.krb5.conf={site.dir}/krb5.conf -Djdk.net.hosts.file={site.dir}/hosts'
         self.java = run.enter_context(contextlib.closing(Judge(
             site.dir / 'java', '4.4.0', cwd=site.dir, env={**site.env, **self.environment, 'JAVA_TOOL_OPTIONS': options})))
 
