@@ -158,6 +158,13 @@ static void resolve_offset(
         query_fail(q, EPROTO, "the offsets of %s are unknown", target_name(q, t));
         return;
     }
+    if (p->search_is_unchecked) {
+        query_fail(q, EOPNOTSUPP,
+                "Kafka finds no message of that time or later in %s, but before Kafka 3.0 that answer can be wrong. "
+                "For this partition, write an offset, or latest for its end",
+                target_name(q, t));
+        return;
+    }
     t->offset = offset_of_position(t->position, p);
     bool checked = !t->uncounted;
     if (t->offset < 0 || (checked && (t->offset > t->end || (of_group && t->offset < t->start))))

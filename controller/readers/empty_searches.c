@@ -39,10 +39,13 @@ void correct_empty_searches(struct query *q, const struct inventory *v)
         return;
     struct inventory empty = select_partitions(q, v, needs_last_write);
     q->reader->offsets(q, &empty, OFFSET_LAST_WRITE);
+    bool is_too_old = q->failure.err == EOPNOTSUPP;
     if (q->failure.err != ETIMEDOUT && q->failure.err != EBUSY) /* The cluster may not offer this timestamp. */
         query_take_failure(q);
-    FOREACH_PARTITION (t, p, &empty)
-        topic_partition_info(inventory_topic(v, t->name), p->id)->last_write_ms = p->last_write_ms;
+    FOREACH_PARTITION (t, p, &empty) {
+        p->search_is_unchecked = is_too_old && p->last_write_ms == UNKNOWN;
+        *topic_partition_info(inventory_topic(v, t->name), p->id) = *p;
+    }
     struct inventory doubtful = select_partitions(q, v, has_unfound_message);
     FOREACH_PARTITION (t, p, &doubtful)
         p->at_time = UNKNOWN;

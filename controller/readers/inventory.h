@@ -39,8 +39,9 @@ struct partition_info {
     int64_t at_time;  /* the first offset that is not older than `time_ms`, or `end` if there is none */
     int64_t found_ms; /* the timestamp of the message at `at_time`, if there is one */
     bool is_guess;    /* a clone has estimated `at_time`; its original may have any offset from `start` to `end` */
-    bool search_has_missed; /* the search found nothing, so `at_time` is the start; see empty_searches.h */
-    int64_t oldest_ms;      /* the timestamp of the first message that has one; see message_ages.h */
+    bool search_has_missed;   /* the search found nothing, so `at_time` is the start; see empty_searches.h */
+    bool search_is_unchecked; /* the search found nothing, and the broker is too old to show whether it has missed */
+    int64_t oldest_ms;        /* the timestamp of the first message that has one; see message_ages.h */
 };
 
 /* See log_settings.h. The last two are false unless they are known. */

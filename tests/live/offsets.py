@@ -35,7 +35,7 @@ def run_undo(c):
     return c.sh('cat .state/undo > "$W/undo"; dash "$W/undo"')
 
 
-@story_on('real')
+@story_on('real', 'recent')
 def a_consumer_reads_from_the_position_that_was_written(c):
     file = read_topic(c, 'rewound')
     c.given('trim rewound 3')

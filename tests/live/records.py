@@ -13,7 +13,7 @@ def counts(c, topic):
     return ' '.join(c.ask(f'count {topic}:{partition}') for partition in (0, 1))
 
 
-@story_on('real')
+@story_on('real', 'recent')
 def only_messages_before_the_position_go(c):
     read_topic(c, 'trimmed', '1,2/2,1')
     c.sh(f"""echo '{json.dumps({'partitions': [{'topic': 'trimmed', 'partition': 0, 'offset': 2}]})}' > {TRIM}""")

@@ -9,7 +9,7 @@ from suite import all_stories, suite
 DIFFER_ON_KRAFT_3 = 'configs', 'moves', 'outages', 'plans', 'problems'
 # Kafka 2.8 has no controller that brokers forward to, and lacks some requests and config keys.
 DIFFER_ON_KAFKA_2 = ('access', 'configs', 'confirm_counts', 'kafka_outages', 'kafka_reads', 'kafka_writes', 'moves', 'problems',
-                     'topics', 'waits')
+                     'times', 'topics', 'waits')
 
 
 def metadata(cluster):
