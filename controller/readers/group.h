@@ -52,6 +52,9 @@ struct group {
     bool ends_known; /* the end offsets of all its existing partitions are known */
     bool is_new;     /* mkdir has made it, and only this mount knows it */
     group_partitions offsets;
+    /* These two are for group_lag(), and are set only if `offsets` shows no lag. */
+    group_partitions unlisted;       /* the partitions of its topics that `offsets` lacks */
+    const char *undescribed_topic;   /* one of its topics whose partitions are unknown, or NULL */
     const char *why_unowned_unknown; /* see unowned.h */
 };
 

@@ -194,7 +194,7 @@ static GHashTable *find_partitions(struct query *q, const group_list *groups, un
 static void narrow(struct query *q, struct topic_info *t, GHashTable *partitions)
 {
     int32_t kept = 0;
-    if (partitions && !topic_is_deleted(q, t))
+    if (partitions && g_hash_table_size(partitions) > 0 && !topic_is_deleted(q, t))
         query_fail_with(q, t->unknown);
     WIRE_FOREACH (p, t->partitions)
         if (partitions && g_hash_table_contains(partitions, GINT_TO_POINTER(p->id)))
@@ -261,20 +261,34 @@ static bool read_topics_of(struct query *q, const group_list *groups, const topi
     return q->failure.err == 0;
 }
 
+/* The subscription of a streams group includes topics that it only writes. */
+static bool reads_subscribed(const struct group *g, const char *topic)
+{
+    return g->type != GROUP_STREAMS && !topic_name_why_bad(topic);
+}
+
 /* Sets the end offsets of the groups' partitions. A partition that no longer exists gets none, which is not a
- * failure. `known` is as for read_visible_groups(). */
-static void read_ends(struct query *q, const group_list *groups, const struct inventory *known)
+ * failure. `known` is as for read_visible_groups(). `ret_topics` may be NULL, and gets the groups' whole topics. */
+static void read_ends(
+        struct query *q, const group_list *groups, const struct inventory *known, struct inventory *ret_topics)
 {
     struct inventory v = {0};
     topic_names names = {0};
     unsigned which = OFFSET_END;
     g_autoptr(GHashTable) partitions = find_partitions(q, groups, &which);
+    WIRE_FOREACH (g, *groups)
+        WIRE_FOREACH (name, g->subscribed)
+            if (ret_topics && reads_subscribed(g, *name) && !g_hash_table_contains(partitions, *name))
+                g_hash_table_insert(partitions, (char *)*name, g_hash_table_new(NULL, NULL));
     g_autoptr(GPtrArray) topics = text_sorted_keys(partitions);
     for (guint k = 0; k < topics->len; k++)
         *wire_add(q->memory, names) = topics->pdata[k];
     if (names.n > 0 && read_topics_of(q, groups, &names, known, &v)) {
-        WIRE_FOREACH (t, v.topics)
+        WIRE_FOREACH (t, v.topics) {
+            if (ret_topics)
+                copy_topic(q, t, ret_topics);
             narrow(q, t, g_hash_table_lookup(partitions, t->name));
+        }
         q->reader->offsets(q, &v, which);
     } else {
         v = (struct inventory){0};
@@ -286,14 +300,57 @@ static void read_ends(struct query *q, const group_list *groups, const struct in
 void read_group_ends(struct query *q, const group_list *groups, const struct inventory *known)
 {
     struct failure earlier = query_take_failure(q);
-    read_ends(q, groups, known);
+    read_ends(q, groups, known, NULL);
     if (q->failure.err == EBUSY) { /* A new leader tells no offsets until its followers have fetched from it. */
         query_take_failure(q);
         query_pause(2);
-        read_ends(q, groups, NULL);
+        read_ends(q, groups, NULL, NULL);
     }
     if (earlier.err != 0)
         q->failure = earlier;
+}
+
+static void find_unlisted(struct query *q, struct group *g, const struct inventory *v)
+{
+    g_autoptr(GHashTable) topics = g_hash_table_new(g_str_hash, g_str_equal);
+    WIRE_FOREACH (p, g->offsets) {
+        int64_t lag;
+        if (group_partition_lag(p, &lag) && lag != 0)
+            return;
+        g_hash_table_add(topics, (char *)p->topic);
+    }
+    WIRE_FOREACH (name, g->subscribed)
+        if (reads_subscribed(g, *name))
+            g_hash_table_add(topics, (char *)*name);
+    g_autoptr(GPtrArray) names = text_sorted_keys(topics);
+    for (guint k = 0; k < names->len; k++) {
+        const struct topic_info *t = inventory_topic(v, names->pdata[k]);
+        if (t && (topic_is_deleted(q, t) || lookup_topic_is_marked(q->tree, t->name)))
+            continue;
+        if (!t || t->unknown.err != 0) {
+            g->undescribed_topic = names->pdata[k];
+            continue;
+        }
+        WIRE_FOREACH (p, t->partitions)
+            if (!group_find_offset(g, t->name, p->id))
+                group_partitions_add(q->memory, &g->unlisted, t->name, p->id);
+    }
+}
+
+/* Reads what group_lag() needs. The offsets of unlisted partitions cost further requests, and fail no other file. */
+static void read_lags(struct query *q, const group_list *groups)
+{
+    struct inventory topics = {0};
+    group_list others = {0};
+    read_ends(q, groups, NULL, &topics);
+    WIRE_FOREACH (g, *groups) {
+        find_unlisted(q, g, &topics);
+        wire_add(q->memory, others)->offsets = g->unlisted;
+    }
+    struct failure failure = query_take_failure(q);
+    if (failure.err != ETIMEDOUT) /* A silent broker would cost another timeout. */
+        read_group_ends(q, &others, &topics);
+    q->failure = failure;
 }
 
 /* Such a group needs further checks, because its empty `offsets` file would claim that it has nothing to read. */
@@ -306,7 +363,7 @@ struct group *read_group_with_ends(struct query *q, const char *name)
 {
     struct group *g = read_group(q, name, true);
     if (g)
-        read_ends(q, &(group_list){.items = g, .n = 1}, NULL);
+        read_lags(q, &(group_list){.items = g, .n = 1});
     if (!g || !shows_no_partition(g))
         return g;
     check_topics_known(q, g);
@@ -335,9 +392,15 @@ int64_t group_lag(struct query *q, const struct group *g)
             query_fail(q, ERANGE, "group %s has committed offset %" PRId64 " in %s-%d, which ends at %" PRId64, g->name,
                     p->committed, p->topic, p->partition, p->end);
     }
+    WIRE_FOREACH (p, g->unlisted)
+        if (!unread && (p->start < 0 || p->end != p->start))
+            unread = p;
     if (sum == 0 && unread)
-        query_fail(q, ENODATA, "group %s has committed no offset in %s-%d, which has messages, so its lag is unknown",
-                g->name, unread->topic, unread->partition);
+        query_fail(q, ENODATA, "group %s has committed no offset in %s-%d, which %s messages, so its lag is unknown",
+                g->name, unread->topic, unread->partition, unread->start >= 0 && unread->end >= 0 ? "has" : "may have");
+    if (sum == 0 && g->undescribed_topic)
+        query_fail(q, ENODATA, "the partitions of topic %s are unknown, and so is the lag of group %s",
+                g->undescribed_topic, g->name);
     group_require_current(q, g, sum == 0);
     return sum;
 }
@@ -390,7 +453,7 @@ bool survey_groups(struct query *q, group_list *ret, bool with_ends)
     if (!with_ends)
         return true;
     struct failure earlier = query_take_failure(q);
-    read_ends(q, ret, NULL);
+    read_lags(q, ret);
     check_empty_groups(q, ret);
     if (earlier.err != 0)
         q->failure = earlier;

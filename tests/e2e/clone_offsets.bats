@@ -155,7 +155,7 @@ clone_without_retention() {
 @test "a time after the last write is exact, and so is one that was staged by hand" {
     clone_without_retention -o guard
     echo 'orders 0 2026-02-01T00:00:00Z' >>.state/groups/billing/offsets
-    is "$(<.state/groups/billing/lag) $(<.state/errors)" '0 '
+    is "$(<.state/groups/billing/offsets) $(<.state/errors)" 'orders 0 500 500 0 '
     # Neither a new start nor the file's own lines tell the clone more.
     echo 'orders 0 10' >.state/admin/delete_records
     cp .state/topics/orders/offsets "$W/offsets"

@@ -63,6 +63,24 @@ join() {
     is "$(stored)" '20 5'
 }
 
+@test "a lag of 0 is unknown while a partition or a subscribed topic has messages and no commit" {
+    local mount
+    on_hosted topic u '{"0":[1]}'
+    given part 't 0 20'
+    given behind 't 0 19'
+    given wide 't * latest'
+    join wide
+    put "$H/consumers/wide/ids/app" '{"version":1,"subscription":{"t":1,"u":1,"absent":1}}'
+    begin write
+    for mount in "$H" "$M"; do
+        is "$(cut -d' ' -f1,4 "$mount/.state/tables/groups" | xargs)" 'behind 1 g 0 part - wide 0'
+        refused 'No data available' cat "$mount/.state/groups/part/lag"
+    done
+    reason 'no offset in t-1, which has messages'
+    echo "u 0 0 1 $DAY" >"$H/.state/topics/u/offsets"
+    refused 'No data available' cat "$H/.state/groups/wide/lag"
+}
+
 @test "positions are looked up and checked before any is sent" {
     local offset
     begin write

@@ -170,7 +170,8 @@ random_cluster() {
         : >"$W/ignored"
         rows 'warning group-unassigned g'
         "$KAFKAFS" --cat "$LIVE" .state/tables/problems | grep 'grown-1 has 500 unread .* no commit$'
-        is "$(cat .state/groups/g/{lag,offsets} | xargs)" '0 grown 0 500 500 0'
+        is "$(<.state/groups/g/offsets)" 'grown 0 500 500 0'
+        refused 'No data available' cat .state/groups/g/lag
         grep -x 'group-unassigned g 2h' .state/groups/g/status >"$W/ignored"
         rows 'ignored group-unassigned g'
     done

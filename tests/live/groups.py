@@ -17,6 +17,24 @@ def lag_and_size_are_what_clients_see(c):
     c.given('delete lagging', 'delete unread')
 
 
+@story_on('real')
+def a_lag_of_0_needs_a_commit_in_each_partition_with_messages(c):
+    def shown():
+        return [find(rf'(?m)^{name} Empty 0 (\S+)$', c.sh('cat .state/tables/groups')) for name in ('partial', 'thorough')]
+    c.topic('partial', '1/2/1', 'retention.ms=-1')
+    c.produce('partial', 5)
+    c.given('commit partial partial 5', 'commit thorough partial 5')
+    equal((c.read('.state/groups/partial/lag'), shown()), ('0\n', ['0', '0']))
+    c.produce('partial:1', 7)
+    c.given('commit thorough partial:1 7')
+    equal([c.ask(request) for request in ('count partial:1', 'committed partial', 'committed thorough')], ['7', '5', '5 7'])
+    c.refused('cat .state/groups/partial/lag', 'ENODATA', 'no offset in partial-1, which has messages')
+    equal((c.read('.state/groups/partial/offsets'), shown()), ('partial 0 5 5 0\n', ['-', '0']))
+    c.given('trim partial:1 7')
+    equal((c.read('.state/groups/partial/lag'), shown()), ('0\n', ['0', '0']))
+    c.given('delete partial')
+
+
 def shows_member(c, protocol):
     name = f'by_{protocol}'
     c.topic(name, '1/2')

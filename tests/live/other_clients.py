@@ -63,8 +63,9 @@ def a_new_partition_has_no_owner(c):
         c.produce('grown:1', 500)
         find('grown-1 has 500 unread', has_problems(c, 'grown', 'warning group-unassigned'))
         find(r'^grown +1 +none +500 +500 +none$', c.read('.state/groups/grown/status'))
-        equal((len(messages_read(log)), c.read('.state/groups/grown/lag')), (5, '0\n'))
-    eventually(lambda: find('^grown Empty 0 0$', c.sh('cat .state/tables/groups')), jvm.LIMIT)
+        equal(len(messages_read(log)), 5)
+        c.refused('cat .state/groups/grown/lag', 'ENODATA', 'no offset in grown-1')
+    eventually(lambda: find('^grown Empty 0 -$', c.sh('cat .state/tables/groups')), jvm.LIMIT)
     find('grown-1 has 500 unread.* no commit', has_problems(c, 'grown', 'warning group-unassigned'))
 
 

@@ -51,7 +51,7 @@ static void test_a_partition_without_a_commit_counts_after_the_members_have_left
     assert_problems(
             "warning group-unassigned g", "t-1 has 70 unread messages dated over 5 minutes ago; it has no commit");
     assert_string_equal(fs_read("/.state/groups/g/offsets"), "t 0 100 100 0\n");
-    assert_string_equal(fs_read("/.state/groups/g/lag"), "0\n");
+    assert_string_equal(fs_read("/.state/groups/g/lag"), "ENODATA");
     assert_null(strstr(fs_read(GROUP_STATUS), "drop its offsets"));
     fake_commit("g", "t", 0, 90);
     assert_problems("warning group-unassigned g, warning group-stopped g", "t-0 has 10 unread");
