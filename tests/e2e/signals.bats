@@ -55,7 +55,7 @@ queue() {
     until_in_call "$CALLER" '* 0xb *'
     until_says yes is_held
 }
-append() { echo "open F, '>>', 'config/topics/$1' or die \$!; syswrite F, qq(flush.ms=7\\n) or die \$!"; }
+append() { echo "open F, '>>', 'config/topics/$1' or die \$!; syswrite F, qq(flush.ms=7).chr 10 or die \$!"; }
 
 @test "a read and a lookup end at a fatal signal that follows SIGCHLD" {
     for signal in KILL TERM; do
@@ -104,6 +104,17 @@ append() { echo "open F, '>>', 'config/topics/$1' or die \$!; syswrite F, qq(flu
     settle
     reason '/config/topics/u: this change was not made, because its writer was killed'
     is "$(cd "$H/config/topics" && grep -l flush.ms -- *)" t
+}
+
+@test "a killed mkdir frees its directory, and settled waits for its change" {
+    hold DeleteTopics
+    call 'mkdir "admin/delete_topics/u"'
+    sent DeleteTopics
+    dies_of TERM
+    ls admin/delete_topics
+    release
+    settle
+    is "$(echo brokers/topics/*)" brokers/topics/t
 }
 
 # bats test_tags=slow
