@@ -93,33 +93,44 @@ bool tree_node_reread(const struct admin *a, const char *path, struct tree_node 
 }
 
 /* Polls with growing pauses, because Kafka does not tell clients when a broker has applied a change. */
-void admin_await_topics(const struct admin *a, const char *path, GPtrArray *topics, tree_shows *shows, const void *arg,
-        struct plan *plan)
+static bool poll_until(const struct admin *a, const char *path, GPtrArray *topics, tree_shows *shows, const void *arg,
+        int64_t patience_ms, char **ret_why)
 {
     struct poller *poller = a->readers->config.poller;
     int64_t deadline_ms = query_route(a->write->query, TO_CONTROLLER).deadline_ms;
-    bool failed = plan->type == PLAN_REFUSE;
-    int64_t end = MIN(monotonic_ms() + SHOW_MS, deadline_ms);
-    if (a->write->is_step || (failed ? !plan->record->applied : !plan->record->sent))
-        return;
+    int64_t end = MIN(monotonic_ms() + patience_ms, deadline_ms);
     for (gulong pause_us = 500;; pause_us = MIN(pause_us * 2, 200000)) {
         struct reading r =
                 topics ? poller_read_some(poller, path, topics, deadline_ms) : poller_read(poller, path, deadline_ms);
-        g_autofree char *why = r.why;
+        g_free(*ret_why);
+        *ret_why = r.why;
         if (shows(a->mirror, arg))
-            return;
-        if (r.confirmed || failed)
+            return true;
+        if (r.confirmed)
             end = MIN(end, monotonic_ms() + SHOW_CONFIRMED_MS);
-        if (r.err == EACCES || monotonic_ms() >= end) {
-            if (!failed)
-                plan_warn(plan, "the cluster accepted the change, but does not show it: %s",
-                        why ? why
-                            : "the broker is behind, or another client has changed it again, or the cluster ignores "
-                              "it");
-            return;
-        }
+        if (r.err == EACCES || monotonic_ms() >= end)
+            return false;
         g_usleep(pause_us);
     }
+}
+
+char *admin_poll_until(const struct admin *a, const char *path, tree_shows *shows, const void *arg)
+{
+    char *why = NULL;
+    poll_until(a, path, NULL, shows, arg, SHOW_MS, &why);
+    return why;
+}
+
+void admin_await_topics(const struct admin *a, const char *path, GPtrArray *topics, tree_shows *shows, const void *arg,
+        struct plan *plan)
+{
+    g_autofree char *why = NULL;
+    bool failed = plan->type == PLAN_REFUSE;
+    if (a->write->is_step || (failed ? !plan->record->applied : !plan->record->sent))
+        return;
+    if (!poll_until(a, path, topics, shows, arg, failed ? SHOW_CONFIRMED_MS : SHOW_MS, &why) && !failed)
+        plan_warn(plan, "the cluster accepted the change, but does not show it: %s",
+                why ? why : "the broker is behind, or another client has changed it again, or the cluster ignores it");
 }
 
 void admin_await_shown(const struct admin *a, const char *path, tree_shows *shows, const void *arg, struct plan *plan)

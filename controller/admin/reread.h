@@ -12,6 +12,9 @@ bool admin_read_needs(const struct admin *a, const char *path, struct plan *plan
 bool tree_node_reread(const struct admin *a, const char *path, struct tree_node *ret, struct plan *plan);
 
 typedef bool tree_shows(struct mirror *m, const void *arg);
+/* Reads `path` until `shows` finds the change in the tree, or a broker has had enough time to apply it. Returns why the
+ * last reading has failed, to be freed, or NULL. */
+char *admin_poll_until(const struct admin *a, const char *path, tree_shows *shows, const void *arg);
 /* Call this after sending an operation's requests. It reads `path` until `shows` finds the change in the tree. After a
  * timeout it adds a warning. */
 void admin_await_shown(const struct admin *a, const char *path, tree_shows *shows, const void *arg, struct plan *plan);

@@ -72,7 +72,7 @@ rooms = {
     'destructive': [[fake_cluster, repository_dep], ['acls', 'configs', 'groups', 'harm', 'moves', 'new_topics',
         'records', 'refused_deny', 'retries', 'safe_to_stop', 'space', 'topics', 'undo']],
     'mover': [fake_cluster, ['brokers', 'cancels', 'limits', 'pacing', 'simulation', 'throttling']],
-    'evidence': [fake_cluster, ['acl_effects', 'group_lists', 'group_names', 'outcomes', 'probes', 'settings', 'shared_readings',
+    'evidence': [fake_cluster, ['acl_effects', 'first_readings', 'group_lists', 'group_names', 'outcomes', 'probes', 'settings', 'shared_readings',
         'short_responses', 'stale_coordinators']],
     'health': [fake_cluster, ['brokers', 'clients', 'consumers', 'failures', 'ignore', 'partitions']],
     'services': [fake_cluster, ['acls', 'configs', 'health', 'hidden_offsets', 'refusals']],

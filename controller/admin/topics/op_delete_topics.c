@@ -16,7 +16,7 @@ enum { PROBE_MS = 4000 };
 struct deletion {
     const char *name;
     struct topic_assignment *topic; /* NULL if the topic does not exist */
-    enum { DUE, FAILED, DELETED, ONLY_DIRECTORY } state;
+    enum { DUE, FAILED, DELETED, ID_UNKNOWN, ONLY_DIRECTORY } state;
 };
 
 struct deletions {
@@ -289,9 +289,10 @@ static bool send_due(const struct admin *a, const GPtrArray *all, struct plan *p
             again = true;
             continue;
         }
-        /* An unknown id counts as deleted, because a broker forwards the request again when the controller changes. */
-        if (result->code == KERR_UNKNOWN_TOPIC_ID)
-            result->code = KERR_NONE;
+        if (d && result->code == KERR_UNKNOWN_TOPIC_ID) {
+            d->state = ID_UNKNOWN;
+            continue;
+        }
         bool deleted = writer_result(a, r, result, d ? d->name : result->topic, plan);
         if (d)
             d->state = deleted ? DELETED : FAILED;
@@ -386,16 +387,44 @@ static void foresee_dead_holders(const struct admin *a, void *state, struct plan
     }
 }
 
+static bool is_listed(struct mirror *m, const struct deletion *d)
+{
+    g_autoptr(TopicAssignment) now = topic_assignment_read(m, d->name, NULL);
+    return now && !is_replaced(d->topic, now);
+}
+
 static bool shows_deletions(struct mirror *m, const void *arg)
 {
     const GPtrArray *all = arg;
     for (guint i = 0; i < all->len; i++) {
         const struct deletion *d = all->pdata[i];
-        g_autoptr(TopicAssignment) now = d->state == DELETED ? topic_assignment_read(m, d->name, NULL) : NULL;
-        if (now && !is_replaced(d->topic, now))
+        if ((d->state == DELETED || d->state == ID_UNKNOWN) && is_listed(m, d))
             return false;
     }
     return true;
+}
+
+/* An unknown id counts as deleted once the topic is no longer listed, because a broker forwards the request again when
+ * the controller changes. */
+static void judge_unknown_ids(const struct admin *a, const struct deletions *state, struct plan *plan)
+{
+    g_autofree char *why = NULL;
+    for (guint i = 0, judged = 0; i < state->all->len; i++) {
+        struct deletion *d = state->all->pdata[i];
+        if (d->state != ID_UNKNOWN)
+            continue;
+        if (judged++ == 0)
+            why = admin_poll_until(a, state->part, shows_deletions, state->all);
+        d->state = is_listed(a->mirror, d) ? FAILED : DELETED;
+        if (d->state == DELETED) {
+            outcome_done(plan, d->name);
+        } else if (why) {
+            outcome_unknown(plan, d->name);
+            outcome_failed(a, plan, ETIMEDOUT, "%s: the outcome is unknown after UNKNOWN_TOPIC_ID: %s", d->name, why);
+        } else {
+            outcome_failed(a, plan, EIO, "%s: Kafka answered UNKNOWN_TOPIC_ID, but still lists the topic", d->name);
+        }
+    }
 }
 
 /* Saves each topic's id and assignment, to detect a recreated topic. This must run before the tree is refreshed. */
@@ -450,6 +479,7 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
         return;
     while (due)
         due = send_due(a, all, plan);
+    judge_unknown_ids(a, state, plan);
     for (guint i = 0; i < all->len; i++) {
         const struct deletion *d = all->pdata[i];
         if (d->state == DELETED || (d->topic && g_hash_table_contains(plan->record->unknown, d->name)))

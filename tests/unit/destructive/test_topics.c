@@ -136,6 +136,48 @@ static void test_a_topic_with_another_id_than_the_given_one_stays(void **state)
     assert_sends(delete_with_id("orders", "orders"), DELETE_ORDERS);
 }
 
+static void test_an_unknown_id_fails_if_the_topic_is_still_listed(void **state)
+{
+    fake_mount(MOUNT_WRITE);
+    fake.refusal = (struct fake_refusal){&DeleteTopicsRequest_message, "unused", KERR_UNKNOWN_TOPIC_ID, 2};
+    assert_result(fs_write(MARKERS, "{'topics':['orders','unused']}"), EIO, "DeleteTopics [null #2, null #3]\n");
+    assert_contains(fs_errors(), "unused: Kafka answered UNKNOWN_TOPIC_ID, but still lists the topic");
+    assert_contains(fs_events(), "orders");
+    assert_result(delete_with_id("unused", "unused"), EIO, DELETE_UNUSED);
+}
+
+/* The first delivery has deleted the topics, and the response is that of a second one. */
+static void answer_as_if_repeated(struct fake_call *c)
+{
+    if (c->request == &DeleteTopicsRequest_message)
+        WIRE_FOREACH (result, ((struct DeleteTopicsResponse *)c->response)->Responses)
+            result->ErrorCode = KERR_UNKNOWN_TOPIC_ID;
+}
+
+static void test_an_unknown_id_succeeds_if_the_topic_is_gone(void **state)
+{
+    fake.after = answer_as_if_repeated;
+    fake_mount(MOUNT_WRITE);
+    assert_sends(fs_mkdir(MARKERS "/orders"), DELETE_ORDERS);
+    assert_contains(fs_events(), "orders");
+    assert_sends(delete_with_id("unused", "unused"), DELETE_UNUSED);
+}
+
+static void fall_silent_after_the_deletion(struct fake_call *c)
+{
+    answer_as_if_repeated(c);
+    if (c->request == &MetadataRequest_message && !fake_topic("orders"))
+        c->err = ETIMEDOUT;
+}
+
+static void test_an_unknown_id_is_an_unknown_outcome_without_a_listing(void **state)
+{
+    fake.after = fall_silent_after_the_deletion;
+    fake_mount(MOUNT_WRITE);
+    assert_result(fs_mkdir(MARKERS "/orders"), ETIMEDOUT, DELETE_ORDERS);
+    assert_contains(fs_errors(), "the outcome is unknown");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -144,6 +186,9 @@ int main(void)
             FAKE_TEST(test_a_topic_that_was_replaced_since_the_poll_stays),
             FAKE_TEST(test_a_topic_that_was_replaced_while_held_stays),
             FAKE_TEST(test_a_topic_with_another_id_than_the_given_one_stays),
+            FAKE_TEST(test_an_unknown_id_fails_if_the_topic_is_still_listed),
+            FAKE_TEST(test_an_unknown_id_succeeds_if_the_topic_is_gone),
+            FAKE_TEST(test_an_unknown_id_is_an_unknown_outcome_without_a_listing),
             FAKE_TEST(test_only_a_used_topic_is_held),
             FAKE_TEST(test_an_empty_topic_with_a_consumer_is_held),
             FAKE_TEST(test_an_empty_topic_with_unknown_groups_is_held),
