@@ -14,6 +14,7 @@
 #include "controller/admin/topics/topics.h"
 #include "controller/admin/undo_script.h"
 #include "controller/namespace/actions.h"
+#include "controller/namespace/admin_actions.h"
 #include "controller/namespace/config_text.h"
 #include "controller/namespace/password_text.h"
 #include "controller/namespace/restored.h"
@@ -61,6 +62,8 @@ static struct path_traits describe(void *ctx, const char *path)
         flags |= PATH_MANAGED;
     if (flags & PATH_ENTITY)
         flags |= PATH_RESTORED;
+    if (row->operations.remove == plan_cancellation)
+        flags |= PATH_CANCELS;
     if (!a->as_live)
         flags &= ~PATH_ENTITY;
     if (row->area != AREA_NONE) /* Even on a hosted cluster, a check can ask the brokers' thread. */
@@ -204,6 +207,7 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
     p->table = (struct policy){
             .ctx = p,
             .guard = config->guard,
+            .refuses_cleanup = config->as_live,
             .asks_recursion = config->as_live,
             .sentinels = sentinels,
             .describe = describe,

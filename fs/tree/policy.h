@@ -48,16 +48,17 @@ enum path_flag {
      * although changes wait for their work. */
     PATH_STABLE = 1 << 13,
     PATH_RESTORED = 1 << 14, /* Its removal is undone if it began a replacement that fails (fs/fuse/callers/). */
+    PATH_CANCELS = 1 << 15,  /* Its removal cancels running moves, which a replacement must not do. */
 
     /* ---- in `.state` ---- */
     /* Writes to this file, or changes of this directory and its entries, are requests to plan(), which may block. */
-    PATH_PLANNED = 1 << 15,
+    PATH_PLANNED = 1 << 16,
     /* It takes only finished lines (REQ_APPEND, those of one write together) and JSON objects (REQ_SET). Any other file
      * takes REQ_SET, at a final newline or at the close. */
-    PATH_TAKES_LINES = 1 << 16,
-    PATH_TAKES_NUMBER = 1 << 17, /* Its one line is a number, which needs no newline and is taken at the close. */
+    PATH_TAKES_LINES = 1 << 17,
+    PATH_TAKES_NUMBER = 1 << 18, /* Its one line is a number, which needs no newline and is taken at the close. */
 
-    PATH_POLICY_FLAG = 1 << 18, /* This bit and the higher ones are the policy's own. */
+    PATH_POLICY_FLAG = 1 << 19, /* This bit and the higher ones are the policy's own. */
 };
 
 /* All that fs/ knows about a path in this mount. */
@@ -201,7 +202,8 @@ struct policy {
     /* plan() may hold a request, which must then be the whole write: the finished lines of one write(2) are one
      * REQ_APPEND, and the output of patch(1) is a private file until its rename. */
     bool holds_writes;
-    bool asks_recursion; /* plan() refuses removals, with advice that depends on what the user asked to remove */
+    bool refuses_cleanup; /* The removal of a file that has just been restored fails. Otherwise it is only ignored. */
+    bool asks_recursion;  /* plan() refuses removals, with advice that depends on what the user asked to remove */
 
     /* With `guard`: permanent nodes that are listed first in their directories, to stop `rm -r`. Ends with NULL. */
     const char *const *sentinels;

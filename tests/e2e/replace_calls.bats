@@ -133,14 +133,23 @@ second_attempts() {
     second_attempts
 }
 
-@test "a cleanup leaves the file, and a second attempt starts empty, on kafka://" {
+@test "on a live cluster a cleanup fails, and the process then sees the file that has stayed" {
     live write
-    second_attempts
+    refused "$EPERM" one_process "$FAILED_COPY"
+    reason 'the file stays'
+    has "$T" "$OLD"
+    one_process '
+os.remove(T); save(T, BAD, "xb")
+try: os.remove(T)
+except PermissionError: assert not save(T, "segment.ms=900000\n", "ab")'
+    has "$T" '{"version":1,"config":{"flush.ms":"1","segment.ms":"900000"}}'
+    rm "$T"
 }
 
 @test "a held write can be confirmed after its program's cleanup" {
     hosted confirm
-    one_process 'os.remove(T); assert save(T, RISKY, "xb") == "EPERM"; os.remove(T)'
+    refused "$EPERM" one_process 'os.remove(T); assert save(T, RISKY, "xb") == "EPERM"; os.remove(T)'
+    reason 'the file stays'
     is_held "$T: *flush.ms 1 *"
     confirm "$ID"
     has "$T" "$RISKY"
@@ -157,11 +166,12 @@ save(T, "segment.ms=900000\n", "ab")'
 }
 
 @test "--run exits with 1 if the file has stayed, but not after a second attempt" {
-    live write
+    hosted noguard
+    cd / && stop_kafkafs
     export -f one_process
-    run -1 "$KAFKAFS" -o write --run "$C" -- bash -c "one_process '$FAILED_COPY'"
+    run -1 "$KAFKAFS" --run "$C" -- bash -c "one_process '$FAILED_COPY'"
     [[ $output == *'the file was kept with its old value'* ]]
-    run -0 "$KAFKAFS" -o write --run "$C" -- bash -c "one_process '$FAILED_COPY; assert not save(T, NEW, \"xb\")'"
+    run -0 "$KAFKAFS" --run "$C" -- bash -c "one_process '$FAILED_COPY; assert not save(T, NEW, \"xb\")'"
 }
 
 # ---- a new topic of the same name ----

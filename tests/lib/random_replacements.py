@@ -156,8 +156,8 @@ class Round:
             read('.state/settled')
         allowed = {other: {value} for other, value in self.values.items()}
         if name == 'unlink':
-            assert error == (None if self.values[file] else 'ENOENT')
             allowed[file] = self.after_removal(process, file)
+            assert error == ('ENOENT' if not self.values[file] else 'EPERM' if read(file) else None)
         elif has_value and not error:
             assert kind == 'valid'
             allowed[file] = {text}

@@ -23,6 +23,9 @@ static const char *const *const program_names[] = {
          * `rsync --inplace` always does. Only their names then give them away (rules_copies.c). They also return to
          * each directory that they have made, which fails if it was a marker (rules_copies.c). */
         [PROGRAM_COPIER] = PATTERNS("cp", "tar", "gtar", "bsdtar", "cpio", "rsync"),
+        /* These remove a file in order to replace it, as the copiers, patch, vim and git can. The removal is their
+         * first request, so only their names tell it from that of rm (rules_replacements.c). */
+        [PROGRAM_REPLACER] = PATTERNS("mv", "install", "ln", "unzip"),
         /* `busybox cp` has the same name as `busybox sh`, so only the mode shows that it copies (rules_copies.c). It is
          * no PROGRAM_COPIER, because the shell would then never see its marker go. */
         [PROGRAM_BUSYBOX] = PATTERNS("busybox*"),

@@ -13,6 +13,7 @@ void note_write_for_editors(struct history *h, struct operation *op, enum outcom
 /* rules_removals.c */
 rule_function rule_tidying_by_git, rule_recursive_removal, rule_named_directory, rule_recursion_in_state;
 /* rules_replacements.c */
+rule_function rule_replaced_plan;
 rule_function rule_checkout, rule_removed_name, rule_new_file, rule_failed_replacement, rule_hard_link, rule_cleanup;
 void note_change_for_replacements(struct history *h, struct operation *op, enum outcome outcome);
 /* rules_reasons.c */
@@ -28,6 +29,13 @@ static inline void ruling_refuse(struct ruling *r, int err, const char *why)
 static inline bool operation_is_by(struct operation *op, enum program_kind kind)
 {
     return program_is(operation_fact(op, FACT_PROGRAM)->program, kind);
+}
+
+/* The same, but the program may also be an applet, as in `busybox cp`. */
+static inline bool operation_runs(struct operation *op, enum program_kind kind)
+{
+    char **arguments = operation_is_by(op, PROGRAM_BUSYBOX) ? operation_fact(op, FACT_ARGUMENTS)->arguments : NULL;
+    return operation_is_by(op, kind) || (arguments && arguments[0] && program_is(arguments[1], kind));
 }
 
 static inline enum system_call operation_syscall(struct operation *op)

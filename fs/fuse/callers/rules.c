@@ -21,6 +21,7 @@ static const struct {
         {rule_tidying_by_git, ON(RMDIR)},
         {rule_recursive_removal, ON(UNLINK) | ON(RMDIR) | ON(RENAME)},
         {rule_recursion_in_state, ON(LIST) | ON(UNLINK) | ON(RMDIR)},
+        {rule_replaced_plan, ON(UNLINK)},
         {rule_unsaved_file, ON(UNLINK) | ON(RMDIR) | ON(RENAME)},
         {rule_cleanup, ON(UNLINK)},
         {rule_named_directory, ON(UNLINK) | ON(RMDIR)},

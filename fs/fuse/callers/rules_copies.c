@@ -95,19 +95,13 @@ bool rules_names_file(struct history *h, struct operation *op)
     return directory && g_str_has_suffix(directory, parent);
 }
 
-static bool is_by_copier(struct operation *op)
-{
-    char **arguments = operation_is_by(op, PROGRAM_BUSYBOX) ? operation_fact(op, FACT_ARGUMENTS)->arguments : NULL;
-    return operation_is_by(op, PROGRAM_COPIER) ||
-           (arguments && arguments[0] && program_is(arguments[1], PROGRAM_COPIER));
-}
-
 /* Any other program shows that it copies by having the original open. It opens no directory in order to copy it. */
 bool rules_copies_saved_tree(struct history *h, struct operation *op)
 {
     if (op->mount->is_raw || operation_is_by(op, PROGRAM_SHELL))
         return false;
-    bool copies = is_by_copier(op) || (!op->file.is_directory && operation_fact(op, FACT_ORIGINAL)->has_original_open);
+    bool copies = operation_runs(op, PROGRAM_COPIER) ||
+                  (!op->file.is_directory && operation_fact(op, FACT_ORIGINAL)->has_original_open);
     return copies && !rules_names_file(h, op);
 }
 
@@ -116,7 +110,7 @@ static bool is_finishing_copy(struct operation *op)
 {
     bool sets_mode =
             operation_is_by(op, PROGRAM_MKDIR) && mkdir_sets_mode(operation_fact(op, FACT_ARGUMENTS)->arguments);
-    if (is_by_copier(op) || sets_mode)
+    if (operation_runs(op, PROGRAM_COPIER) || sets_mode)
         return !operation_may_create(op);
     return operation_syscall(op) == SYSCALL_SET_ATTRIBUTES || operation_syscall(op) == SYSCALL_TOUCH;
 }

@@ -73,6 +73,24 @@ enum removal_state rules_removal(struct history *h, struct operation *op)
 
 /* ---- between the removal and the write ---- */
 
+/* No later write can undo a cancellation, so it is refused before the program shows what it meant. */
+void rule_replaced_plan(struct history *h, struct operation *op, struct ruling *r)
+{
+    if (!op->mount->policy->guard || !operation_is_on(op, PATH_CANCELS))
+        return;
+    enum git_command git = history_command(h, op)->git;
+    bool replaces = operation_runs(op, PROGRAM_REPLACER) || operation_runs(op, PROGRAM_COPIER) ||
+                    operation_runs(op, PROGRAM_PATCH) || operation_runs(op, PROGRAM_VIM) || git == GIT_PATCH ||
+                    git == GIT_CHECKOUT;
+    if (!replaces)
+        return;
+    g_autofree char *why = g_strdup_printf("this program removes the file in order to replace or move it, which would "
+                                           "cancel the running moves. To add a plan: "
+                                           "cat PLAN > %s. To cancel the moves, use rm",
+            op->file.path + 1);
+    ruling_refuse(r, EPERM, why);
+}
+
 void rule_checkout(struct history *h, struct operation *op, struct ruling *r)
 {
     if (operation_is_on(op, PATH_RESTORED) && history_command(h, op)->git == GIT_CHECKOUT)
@@ -211,9 +229,13 @@ void rule_cleanup(struct history *h, struct operation *op, struct ruling *r)
                              "namespace, a program's cleanup cannot be told from a separate rm");
         return;
     }
-    r->type = RULING_PRETEND_DONE;
-    r->reason = g_strdup("the file stays: it was not removed, because this program has just failed to replace it; to "
-                         "remove it, use a separate rm");
+    ruling_refuse(r, EPERM,
+            "the file stays: it was not removed, because this program has just failed to replace it; to remove it, use "
+            "a separate rm");
+    if (op->mount->policy->refuses_cleanup)
+        return;
+    r->type = RULING_PRETEND_DONE; /* The program can make a second attempt at once. */
+    r->err = 0;
     g_autoptr(Bytes) value = NULL;
     mirror_get(op->mount->mirror, op->file.path, &value, NULL);
     if (removal->state != REMOVAL_KEPT)

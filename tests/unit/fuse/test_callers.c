@@ -43,6 +43,7 @@ struct row {
 #define WRITE(...) STEP(WRITE, GO_ON, .outcome = OUTCOME_DONE, __VA_ARGS__)
 #define FAIL(paths, ...) STEP(WRITE, GO_ON, .restores = paths, __VA_ARGS__)
 #define STAYS(...) STEP(UNLINK, PRETEND_DONE, .reason = "the file stays", __VA_ARGS__)
+#define KEEPS_PLAN STEP(UNLINK, REFUSE, .path = "/plan", .reason = "in order to replace")
 #define A "/config/a"
 #define T "/config/t"
 #define GONE_MARKER .path = "/marker", .is_missing = true
@@ -91,6 +92,15 @@ static const struct row rows[] = {
                 {REMOVE(), FAIL(T), STAYS(),
                         STEP(OPEN, GO_ON, .flags = O_APPEND, .syscall = SYSCALL_CREATE, .idle_ms = 5001)}},
 
+        {"mv cancels no plan", "mv a b", {KEEPS_PLAN, REMOVE()}},
+        {"nor does a copier", "cp --remove-destination a b", {KEEPS_PLAN}},
+        {"nor does an applet", "busybox install a b", {KEEPS_PLAN}},
+        {"nor does an editor", "nvim b", {KEEPS_PLAN}},
+        {"nor does a checkout", "git checkout b", {KEEPS_PLAN}},
+        {"git rm cancels a plan", "git rm b", {REMOVE(.path = "/plan")}},
+        {"so does the applet rm", "busybox rm mv", {REMOVE(.path = "/plan")}},
+        {"so does an unknown program", NULL, {REMOVE(.path = "/plan")}},
+
         {"git's command is not an argument", "git -C rm checkout topics/clean", {STEP(UNLINK, PRETEND_IF_REFUSED)}},
         {"git's command follows its options", "git -c a=b --no-pager clean", {REMOVE()}},
         {"git stops at any failure", "git apply stash", {REMOVE(.path = A), FAIL(A)}},
@@ -130,6 +140,8 @@ static struct path_traits describe(void *ctx, const char *path)
 {
     if (g_str_has_prefix(path, "/config/"))
         return (struct path_traits){.flags = PATH_RESTORED};
+    if (strcmp(path, "/plan") == 0)
+        return (struct path_traits){.flags = PATH_CANCELS};
     return (struct path_traits){.flags = strcmp(path, "/kept") == 0 ? PATH_KEPT : 0};
 }
 
