@@ -2,6 +2,7 @@
 
 #include <string.h>
 #include "controller/kafka/json.h"
+#include "controller/kafka/json_fields.h"
 #include "controller/kafka/lookup.h"
 #include "controller/readers/group.h"
 #include "fs/base/text.h"
@@ -154,12 +155,15 @@ static bool parse_entry(struct arena *memory, const cJSON *entry, struct positio
 
 bool positions_from_json(struct arena *memory, const char *text, position_list *ret, char **ret_why)
 {
+    const struct json_field *fields =
+            FIELDS(FIELD("version"), FIELD("partitions", .entries = FIELDS(FIELD("topic partition offset"))));
     g_autoptr(cJSON) doc = json_parse(text, strlen(text), ret_why);
     g_autoptr(GHashTable) seen = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     const cJSON *entries = NULL, *version = cJSON_GetObjectItemCaseSensitive(doc, "version");
     int64_t number;
     *ret = (position_list){0};
-    if (!doc || !json_field_array(doc, "partitions", &entries, ret_why))
+    if (!doc || json_find_unsupported(doc, fields, NULL, ret_why) ||
+            !json_field_array(doc, "partitions", &entries, ret_why))
         return false;
     if (version && !json_integer(version, 1, 1, &number))
         return json_fail(ret_why, "version must be 1");

@@ -139,7 +139,7 @@ static const struct rule reassignment[] = {
                 "the reassignment plan has the unknown field {key}; " IGNORED,
                 .cures = {"# remove the plan, which also cancels any moves of its partitions:\n"
                           "# plan=$(cat {file}) && {rm} {node}\n"
-                          "# if you still want its moves, write it again. A live mount drops unknown fields:\n"
+                          "# if you still want its moves, write it again, without any unknown field but log_dirs:\n"
                           "# echo \"$plan\" > {node}\n"}},
         {"reassign-unreadable", CHECK_NOTE, COST_CONTROLLER, is_no_plan,
                 "the reassignment plan is not a JSON object with a list of partitions; " IGNORED,

@@ -168,7 +168,7 @@ static int parse_document(
         const struct dialect *d, const char *text, size_t len, struct acl_edits *edits, char **ret_why)
 {
     g_autoptr(cJSON) doc = json_parse_with_nul(text, len, ret_why);
-    if (!doc || !check_acl(d, doc, ret_why))
+    if (!doc || json_find_unsupported(doc, acl_fields, NULL, ret_why) || !check_acl(d, doc, ret_why))
         return EINVAL;
     g_autoptr(Bytes) data = bytes_new(text, len);
     g_autoptr(GArray) acls = acls_decode(data);

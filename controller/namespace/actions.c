@@ -110,6 +110,36 @@ int actions_may_write(const char *path, bool creates, char **ret_why)
 
 /* ---- values ---- */
 
+/* Returns whether a node in the directory of `path` stores this document, so that the write is a copy of a znode. */
+static bool copies_sibling(struct mirror *m, const char *path, const struct bytes *value)
+{
+    g_autofree char *text = g_strchomp(g_strdup(value->data));
+    g_autofree char *parent = path_parent(path);
+    g_autoptr(GPtrArray) names = path_has(path, PATH_REQUEST) ? NULL : mirror_children(m, parent);
+    for (guint i = 0; names && i < names->len; i++) {
+        g_autofree char *sibling = path_join(parent, names->pdata[i]);
+        g_autoptr(Bytes) data = lookup_data(m, sibling);
+        if (data && g_str_has_prefix(data->data, text))
+            return true;
+    }
+    return false;
+}
+
+/* Refuses a document with a field that would not be carried out. The value of a saved tree only gets a warning. */
+static bool refuse_unsupported_field(const struct admin *a, const struct request *r, struct plan *ret)
+{
+    g_autofree char *why = NULL, *original = write_original_path(a);
+    g_autoptr(cJSON) doc = json_parse_with_nul(r->value->data, r->value->len, NULL);
+    g_autoptr(Bytes) stored = doc ? lookup_data(a->mirror, original ? original : r->path) : NULL;
+    if (!doc || !schema_find_unsupported(r->path, doc, stored, &why) || copies_sibling(a->mirror, r->path, r->value))
+        return false;
+    if (a->strict)
+        plan_refuse(ret, EINVAL, "%s", why);
+    else
+        plan_warn(ret, "%s", why);
+    return a->strict;
+}
+
 static void plan_clean_write(const struct actions *a, const struct request *r, struct plan *ret)
 {
     const struct path_row *row = path_row_of(r->path);
@@ -123,6 +153,8 @@ static void plan_clean_write(const struct actions *a, const struct request *r, s
             plan_refuse_with(ret, EINVAL, schema_why_needed(r->path, r->type == REQ_SET));
         return;
     }
+    if (row->fields && refuse_unsupported_field(&a->admin, r, ret))
+        return;
     if (row->format == FORMAT_CONFIG) {
         plan_config_write(a, r, ret);
         return;

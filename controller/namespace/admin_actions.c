@@ -3,28 +3,18 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/admin/executor.h"
+#include "controller/admin/reread.h"
 #include "controller/admin/topics/missing_topic.h"
 #include "controller/admin/write.h"
+#include "controller/kafka/json.h"
 #include "controller/kafka/lookup.h"
 #include "controller/config/log_level.h"
 #include "controller/namespace/acl_text.h"
 #include "controller/namespace/config_text.h"
 #include "controller/namespace/notified_topic.h"
 #include "controller/namespace/password_text.h"
-#include "fs/base/explain.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
-
-/* Refuses a config key that is outside the "config" object, as in the result of `jq '."retention.ms" = "-1"'`. */
-static int check_misplaced_keys(const struct dialect *d, const struct bytes *document, char **ret_why)
-{
-    g_autoptr(cJSON) doc = json_parse(document->data, document->len, NULL);
-    for (const cJSON *item = doc->child; item; item = item->next)
-        if (config_def_find(config_release(d)->topic, item->string) || config_def_broker(d, item->string) ||
-                config_def_find(&config_table_quota_user, item->string))
-            return explain(EINVAL, ret_why, "%s has no effect at the top level: move it into \"config\"", item->string);
-    return 0;
-}
 
 /* Warns of each new or changed log level in a broker's config document, where it has no effect. A `key=value` line
  * with a log level is refused elsewhere, but a document is accepted because it may be a backup. */
@@ -82,8 +72,6 @@ void plan_config_write(const struct actions *a, const struct request *r, struct 
     bool maybe_cut = !g_str_has_suffix(r->value->data, "\n");
     if (err == 0 && !document && path_child_of(r->path, "/config/users"))
         err = password_derive(edits, maybe_cut, &why);
-    if (err == 0 && document && a->admin.strict && !bytes_equal(document, stored))
-        err = check_misplaced_keys(&a->admin.dialect, document, &why);
     if (err != 0) {
         plan_refuse_with(ret, err, why);
         return;
@@ -128,42 +116,25 @@ void plan_acl_append(
                 ret);
 }
 
-static const char *unknown_field(const cJSON *object, const char *const *known)
+static bool refuse_log_dirs(const struct admin *a, const cJSON *doc, struct plan *ret)
 {
-    for (const cJSON *item = object->child; item; item = item->next)
-        if (!g_strv_contains(known, item->string))
-            return item->string;
-    return NULL;
-}
-
-static void warn_of_unknown_field(const cJSON *doc, struct plan *ret)
-{
-    static const char *const of_plan[] = {"version", "partitions", NULL};
-    static const char *const of_entry[] = {"topic", "partition", "replicas", "log_dirs", NULL};
-    const char *field = unknown_field(doc, of_plan);
-    for (const cJSON *e = cJSON_GetObjectItemCaseSensitive(doc, "partitions")->child; e && !field; e = e->next)
-        field = unknown_field(e, of_entry);
-    if (field)
-        plan_warn(ret, "the field \"%s\" is not part of a plan and has no effect", text_clip(field));
-}
-
-bool plan_reassignment(
-        const struct actions *actions, const struct request *r, cJSON *doc, struct bytes *stored, struct plan *ret)
-{
-    const struct admin *a = &actions->admin;
-    warn_of_unknown_field(doc, ret);
     g_autofree char *why = admin_why_log_dirs_change(a, doc);
-    if (why) {
-        g_autofree char *bootstrap = lookup_bootstrap_option(a->mirror);
+    g_autofree char *bootstrap = why ? lookup_bootstrap_option(a->mirror) : NULL;
+    if (why)
         plan_refuse(ret, EINVAL,
                 "log_dirs other than \"any\" are ignored, and these may change something: %s. To leave them out: jq -c "
                 "'del(.partitions[].log_dirs)'. To apply them, use: kafka-reassign-partitions.sh %s --execute "
                 "--reassignment-json-file FILE",
                 why, bootstrap);
-        return true;
-    }
+    return why != NULL;
+}
+
+bool plan_reassignment(
+        const struct actions *a, const struct request *r, cJSON *doc, struct bytes *stored, struct plan *ret)
+{
     g_autoptr(GArray) entries = reassignment_entries(stored);
-    admin_reassign(a, entries, ret);
+    if (!refuse_log_dirs(&a->admin, doc, ret))
+        admin_reassign(&a->admin, entries, ret);
     return true;
 }
 
@@ -175,12 +146,37 @@ bool plan_cancellation(const struct actions *a, const struct request *r, struct 
     return true;
 }
 
+/* A plan that has been carried out can serve as an election. Any other replicas ask for a move, which would not happen.
+ */
+static bool refuse_other_replicas(const struct admin *a, const cJSON *doc, struct plan *ret)
+{
+    for (const cJSON *e = cJSON_GetObjectItemCaseSensitive(doc, "partitions")->child; e; e = e->next) {
+        const cJSON *replicas = cJSON_GetObjectItemCaseSensitive(e, "replicas");
+        const char *topic = cJSON_GetObjectItemCaseSensitive(e, "topic")->valuestring;
+        int32_t partition = cJSON_GetObjectItemCaseSensitive(e, "partition")->valueint;
+        if (replicas && !admin_reread(a, PREFERRED_ELECTION, ret))
+            return true;
+        g_autoptr(TopicAssignment) t = replicas ? topic_assignment_read(a->mirror, topic, NULL) : NULL;
+        const struct partition_assignment *p = t ? topic_assignment_find(t, partition) : NULL;
+        g_autoptr(BrokerIds) given = NULL;
+        if (p && !(json_broker_ids(replicas, "", &given, NULL) && broker_ids_equal(given, p->replicas))) {
+            plan_refuse(ret, EINVAL,
+                    "the field \"replicas\" differs from the replicas of %s-%d, and an election moves none. Leave it "
+                    "out, or write the plan to admin/reassign_partitions first",
+                    topic, partition);
+            return true;
+        }
+    }
+    return false;
+}
+
 bool plan_election(const struct actions *a, const struct request *r, cJSON *doc, struct bytes *stored, struct plan *ret)
 {
     g_autoptr(GArray) partitions = NULL;
     if (!partition_list_decode(stored, &partitions, NULL))
         return false;
-    admin_elect_preferred_leaders(&a->admin, partitions, ret);
+    if (!refuse_other_replicas(&a->admin, doc, ret) && !refuse_log_dirs(&a->admin, doc, ret))
+        admin_elect_preferred_leaders(&a->admin, partitions, ret);
     return true;
 }
 

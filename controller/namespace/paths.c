@@ -39,11 +39,16 @@ static bool has_confirm(const struct admin *a)
 #define PLANNED (PATH_NOT_KAFKAS | PATH_PLANNED)
 #define PLANNED_LINES (PLANNED | PATH_TAKES_LINES)
 
-#define JSON(check_) .format = FORMAT_JSON, .check = (check_)
-#define JSON_IN(check_) .format = FORMAT_JSON, .check_in = (check_)
-#define CONFIG(remove_) .format = FORMAT_CONFIG, .operations.remove = (remove_)
-#define ACL_FILE \
-    .only_if = is_acl, JSON_IN(check_acl), .finished_batch = acl_text_finished, .operations.write = plan_acls
+#define JSON(check_, fields_) .format = FORMAT_JSON, .check = (check_), .fields = (fields_)
+#define JSON_IN(check_, fields_) .format = FORMAT_JSON, .check_in = (check_), .fields = (fields_)
+#define CONFIG(remove_) .format = FORMAT_CONFIG, .operations.remove = (remove_), .fields = \
+    FIELDS(FIELD("version config"), FIELD("*", .advice = "at the top level it has no effect. Keys go in \"config\""))
+#define ACL_JSON JSON_IN(check_acl, acl_fields)
+#define ACL_FILE .only_if = is_acl, ACL_JSON, .finished_batch = acl_text_finished, .operations.write = plan_acls
+#define PARTITIONS(names) FIELDS(FIELD("version"), FIELD("partitions", .entries = FIELDS(FIELD(names))))
+#define PLAN_FIELDS PARTITIONS("topic partition replicas log_dirs")
+/* A record that a broker or a client keeps of itself asks for nothing, so it is stored with any fields. */
+#define RECORD(check_) JSON(check_, FIELDS(FIELD("*")))
 
 /* The rules for creating, setting and removing a znode, and the advice in a refusal. */
 #define RULES(create, set, remove, instead) .znodes = {ZNODE_##create, ZNODE_##set, ZNODE_##remove, instead}
@@ -75,30 +80,32 @@ const struct path_row path_rows[] = {
     {"/", PATH_DIRECTORY, AREA_OTHER, UNREAD},
 
     {"/admin", ROOT_DIRECTORY, AREA_OTHER, PERMANENT},
-    {"/admin/delete_topics", ROOT_DIRECTORY | PATH_REQUEST, AREA_OTHER, PERMANENT, JSON(check_deletions),
-        .operations.write = plan_marks},
+    {"/admin/delete_topics", ROOT_DIRECTORY | PATH_REQUEST, AREA_OTHER, PERMANENT,
+        JSON(check_deletions, FIELDS(FIELD("version topics"))), .operations.write = plan_marks},
     {"/admin/delete_topics/*", PATH_REQUEST | PATH_MARKER | PATH_NAMED_BY_TOPIC, AREA_OTHER, RULES(YES, YES, YES, NULL),
         .name = NAME_TOPIC, .operations = {.always = plan_mark, .mkdir = plan_new_mark}},
     {"/admin/preferred_replica_election", PATH_REQUEST, AREA_OTHER,
         RULES(GUARDED, GUARDED, YES, "write a complete election request to this file"),
-        JSON(check_partition_list), .example = "{\"version\":1,\"partitions\":[{\"topic\":\"t\",\"partition\":0}]}",
+        JSON(check_partition_list, PLAN_FIELDS),
+        .example = "{\"version\":1,\"partitions\":[{\"topic\":\"t\",\"partition\":0}]}",
         .operations.write = plan_election},
-    {"/admin/reassign_partitions", PATH_REQUEST, AREA_OTHER, NO_EFFECT, JSON(check_reassignment),
+    {"/admin/reassign_partitions", PATH_REQUEST, AREA_OTHER, NO_EFFECT, JSON(check_reassignment, PLAN_FIELDS),
         .example = "{\"version\":1,\"partitions\":[{\"topic\":\"t\",\"partition\":0,\"replicas\":[1,2]}]}",
         .operations = {.write = plan_reassignment, .remove = plan_cancellation}},
     {"/admin/**", 0, AREA_OTHER, NO_EFFECT},
 
     {"/brokers", ROOT_DIRECTORY, AREA_NONE, PERMANENT},
     {"/brokers/ids", ROOT_DIRECTORY, AREA_NONE, PERMANENT},
-    {"/brokers/ids/*", REGISTRATION, AREA_NONE, BROKER_ONLY, .only_if = is_broker, JSON(check_registration),
+    {"/brokers/ids/*", REGISTRATION, AREA_NONE, BROKER_ONLY, .only_if = is_broker, RECORD(check_registration),
         .operations = {.always = plan_registration, .guard = refuse_registration}},
-    {"/brokers/ids/*", REGISTRATION, AREA_NONE, BROKER_ONLY, JSON(check_registration), .name = NAME_BROKER},
+    {"/brokers/ids/*", REGISTRATION, AREA_NONE, BROKER_ONLY, RECORD(check_registration), .name = NAME_BROKER},
     {"/brokers/ids/**", 0, AREA_NONE, BROKER_ONLY},
     {"/brokers/seqid", ROOT, AREA_NONE, PERMANENT},
     {"/brokers/topics", ROOT_DIRECTORY, AREA_TOPIC, PERMANENT},
     {"/brokers/topics/*", PATH_DIRECTORY | PATH_DATA_KEPT, AREA_TOPIC,
         RULES(GUARDED, GUARDED, RAW, SETTINGS ". " DELETE_TOPIC_ADVICE "{}"), .has_local_directory = true,
-        JSON(check_topic), .name = NAME_TOPIC, .example = "{\"version\":1,\"partitions\":{\"0\":[1,2]}}",
+        JSON(check_topic, topic_fields), .name = NAME_TOPIC,
+        .example = "{\"version\":1,\"partitions\":{\"0\":[1,2]}}",
         .operations = {.mkdir = plan_new_topic, .write = plan_topic_value}},
     {"/brokers/topics/*/partitions", PATH_DIRECTORY | IN_TOPIC, AREA_INSIDE_TOPIC, NO_DATA,
         .has_local_directory = true},
@@ -106,11 +113,12 @@ const struct path_row path_rows[] = {
         .has_local_directory = true, .name = NAME_PARTITION, .operations.mkdir = plan_new_partition},
     {"/brokers/topics/*/partitions/*/state", IN_TOPIC, AREA_INSIDE_TOPIC, RULES(RAW, RAW, RAW,
         "only the controller writes a partition's state: use admin/preferred_replica_election or "
-        "admin/reassign_partitions"), JSON(check_partition_state), .operations.guard = refuse_partition_state},
+        "admin/reassign_partitions"), .operations.guard = refuse_partition_state, JSON(check_partition_state,
+        FIELDS(FIELD("version leader leader_epoch controller_epoch isr leader_recovery_state")))},
     {"/brokers/topics/**", 0, AREA_INSIDE_TOPIC, RULES(NEVER, NEVER, RAW, SETTINGS)},
 
     {"/cluster", PATH_DIRECTORY, AREA_NONE, CONTAINER},
-    {"/cluster/id", PATH_PERMANENT | PATH_KEPT, AREA_NONE, PERMANENT, JSON(check_cluster_id)},
+    {"/cluster/id", PATH_PERMANENT | PATH_KEPT, AREA_NONE, PERMANENT, RECORD(check_cluster_id)},
 
     {"/config", ROOT_DIRECTORY, AREA_CONFIG, PERMANENT},
     {"/config/brokers", ROOT_DIRECTORY | PATH_SECRET, AREA_CONFIG, PERMANENT},
@@ -120,7 +128,7 @@ const struct path_row path_rows[] = {
     {"/config/changes", ROOT_DIRECTORY, AREA_CONFIG, PERMANENT},
     {"/config/changes/*", PATH_REQUEST, AREA_NOTIFICATION, RULES(PREFIX, NEVER, YES,
         "brokers skip notifications that are rewritten or out of sequence: write to config/changes/config_change_"),
-        JSON_IN(check_config_change), .sequential = "config_change_",
+        JSON_IN(check_config_change, config_change_fields), .sequential = "config_change_",
         .example = "{\"version\":2,\"entity_path\":\"topics/t\"}", .operations.write = plan_notification},
     {"/config/client-metrics", PATH_DIRECTORY, AREA_CONFIG, NO_EFFECT},
     {"/config/clients", ROOT_DIRECTORY, AREA_CONFIG, PERMANENT},
@@ -142,7 +150,7 @@ const struct path_row path_rows[] = {
     {"/consumers", ROOT_DIRECTORY, AREA_NONE, UNREAD},
     {"/consumers/*", PATH_DIRECTORY, AREA_NONE, UNREAD},
     {"/consumers/*/ids", PATH_DIRECTORY, AREA_NONE, UNREAD},
-    {"/consumers/*/ids/*", 0, AREA_NONE, UNREAD, JSON(check_consumer)},
+    {"/consumers/*/ids/*", 0, AREA_NONE, UNREAD, RECORD(check_consumer)},
     {"/consumers/*/offsets", PATH_DIRECTORY, AREA_NONE, UNREAD},
     {"/consumers/*/offsets/*", PATH_DIRECTORY, AREA_NONE, UNREAD},
     {"/consumers/*/offsets/*/*", 0, AREA_NONE, UNREAD, .format = FORMAT_NUMBER, .name = NAME_PARTITION},
@@ -151,30 +159,30 @@ const struct path_row path_rows[] = {
     {"/consumers/**", 0, AREA_NONE, UNREAD},
 
     {"/controller", PATH_KEPT | PATH_EPHEMERAL, AREA_NONE, RULES(RAW, RAW, YES, CONTROLLER_IS_ELECTED),
-        JSON(check_controller), .operations = {.always = plan_controller, .guard = refuse_controller}},
+        RECORD(check_controller), .operations = {.always = plan_controller, .guard = refuse_controller}},
     {"/controller_epoch", PATH_PERMANENT | PATH_KEPT, AREA_NONE, PERMANENT, .format = FORMAT_NUMBER},
 
     {"/delegation_token", PATH_DIRECTORY, AREA_NONE, CONTAINER},
     {"/delegation_token/token_changes", PATH_DIRECTORY, AREA_NONE, CONTAINER},
     {"/delegation_token/token_changes/*", 0, AREA_NONE, TOKEN, .sequential = "token_change_"},
     {"/delegation_token/tokens", PATH_DIRECTORY | PATH_SECRET, AREA_NONE, CONTAINER},
-    {"/delegation_token/tokens/*", PATH_SECRET, AREA_NONE, TOKEN, JSON(check_delegation_token)},
+    {"/delegation_token/tokens/*", PATH_SECRET, AREA_NONE, TOKEN, RECORD(check_delegation_token)},
     {"/delegation_token/tokens/**", PATH_SECRET, AREA_NONE, TOKEN},
     {"/delegation_token/**", 0, AREA_NONE, TOKEN},
 
     {"/feature", PATH_KEPT, AREA_NONE,
         RULES(REPAIR, REPAIR, REPAIR, "the controller maintains this node: use kafka-features.sh"),
-        JSON(check_feature)},
+        RECORD(check_feature)},
     {"/isr_change_notification", ROOT_DIRECTORY, AREA_NONE, PERMANENT},
-    {"/isr_change_notification/*", PATH_REQUEST, AREA_NONE, NOTIFICATION("isr_change_"), JSON(check_partition_list),
-        .sequential = "isr_change_"},
+    {"/isr_change_notification/*", PATH_REQUEST, AREA_NONE, NOTIFICATION("isr_change_"),
+        JSON(check_partition_list, PARTITIONS("topic partition")), .sequential = "isr_change_"},
 
     /* ACL znodes have PATH_MADE_NULL, because a resource named a/b needs a parent znode a without data. */
     {"/kafka-acl", PATH_DIRECTORY, AREA_OTHER, ACL(MKDIR)},
     {"/kafka-acl/*", PATH_DIRECTORY, AREA_OTHER, ACL(MKDIR), .has_local_directory = true, .only_if = is_resource_type},
     {"/kafka-acl/*", PATH_DIRECTORY, AREA_OTHER, ACL(NEVER)},
     {"/kafka-acl/*/*", PATH_MADE_NULL | PATH_ENTITY, AREA_OTHER, ACL(GUARDED), ACL_FILE},
-    {"/kafka-acl/*/*", PATH_MADE_NULL, AREA_OTHER, ACL(GUARDED), JSON_IN(check_acl)},
+    {"/kafka-acl/*/*", PATH_MADE_NULL, AREA_OTHER, ACL(GUARDED), ACL_JSON},
     {"/kafka-acl/**", 0, AREA_OTHER, ACL(GUARDED)},
     {"/kafka-acl-changes", PATH_DIRECTORY, AREA_OTHER, CONTAINER},
     {"/kafka-acl-changes/*", 0, AREA_OTHER, ACL_CHANGE(GUARDED), .sequential = "acl_changes_"},
@@ -186,21 +194,21 @@ const struct path_row path_rows[] = {
         .only_if = is_resource_type},
     {"/kafka-acl-extended/*/*", PATH_DIRECTORY, AREA_OTHER, ACL(NEVER)},
     {"/kafka-acl-extended/*/*/*", PATH_MADE_NULL | PATH_ENTITY, AREA_OTHER, ACL(GUARDED), ACL_FILE},
-    {"/kafka-acl-extended/*/*/*", PATH_MADE_NULL, AREA_OTHER, ACL(GUARDED), JSON_IN(check_acl)},
+    {"/kafka-acl-extended/*/*/*", PATH_MADE_NULL, AREA_OTHER, ACL(GUARDED), ACL_JSON},
     {"/kafka-acl-extended/**", 0, AREA_OTHER, ACL(GUARDED)},
     {"/kafka-acl-extended-changes", PATH_DIRECTORY, AREA_OTHER, CONTAINER},
-    {"/kafka-acl-extended-changes/*", 0, AREA_OTHER, ACL_CHANGE(PREFIX), JSON(check_extended_acl_change),
-        .sequential = "acl_changes_"},
+    {"/kafka-acl-extended-changes/*", 0, AREA_OTHER, ACL_CHANGE(PREFIX), .sequential = "acl_changes_",
+        JSON(check_extended_acl_change, FIELDS(FIELD("version resourceType name patternType")))},
     {"/kafka-acl-extended-changes/**", 0, AREA_OTHER, ACL_CHANGE(PREFIX)},
 
     /* ZooKeeper never had these. Only the log of a KRaft cluster has them. */
-    {"/kraft/*/*", PATH_NOT_KAFKAS, AREA_NONE, UNREAD, JSON(check_object)},
-    {"/latest_producer_id_block", ROOT | PATH_KEPT, AREA_NONE, PERMANENT, JSON(check_producer_id_block)},
+    {"/kraft/*/*", PATH_NOT_KAFKAS, AREA_NONE, UNREAD, RECORD(check_object)},
+    {"/latest_producer_id_block", ROOT | PATH_KEPT, AREA_NONE, PERMANENT, RECORD(check_producer_id_block)},
     {"/log_dir_event_notification", ROOT_DIRECTORY, AREA_NONE, PERMANENT},
-    {"/log_dir_event_notification/*", PATH_REQUEST, AREA_NONE, NOTIFICATION("log_dir_event_"), JSON(check_log_dir_event),
-        .sequential = "log_dir_event_"},
+    {"/log_dir_event_notification/*", PATH_REQUEST, AREA_NONE, NOTIFICATION("log_dir_event_"),
+        JSON(check_log_dir_event, FIELDS(FIELD("version broker event"))), .sequential = "log_dir_event_"},
     {"/migration", 0, AREA_NONE, RULES(RAW, RAW, YES, "only KRaft controllers write the state of their migration"),
-        JSON(check_migration)},
+        RECORD(check_migration)},
     {"/zookeeper", PATH_DIRECTORY | PATH_PERMANENT, AREA_NONE, PERMANENT},
     {"/zookeeper/quota", PATH_DIRECTORY | PATH_PERMANENT, AREA_NONE, PERMANENT},
     {"/zookeeper/**", PATH_PERMANENT, AREA_NONE, PERMANENT},

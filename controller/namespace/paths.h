@@ -82,6 +82,7 @@ struct path_row {
     bool (*is_offered)(const struct admin *a); /* Whether this mount lets users write it. NULL means yes. */
 
     enum node_format format;
+    const struct json_field *fields;                        /* of a document in FORMAT_JSON or FORMAT_CONFIG */
     value_check check;                                      /* validates a value of FORMAT_JSON */
     dialect_check check_in;                                 /* replaces `check` if Kafka's version matters */
     size_t (*finished_batch)(const char *text, size_t len); /* returns the length of the complete lines or documents */

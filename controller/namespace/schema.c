@@ -1,7 +1,8 @@
 #include "controller/namespace/schema.h"
 #include <errno.h>
 #include <string.h>
-#include "controller/kafka/znodes.h"
+#include "controller/kafka/json.h"
+#include "controller/kafka/lookup.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
 #include "fs/base/explain.h"
@@ -85,6 +86,17 @@ char *schema_why_needed(const char *path, bool data)
             data           ? "/.data"
             : offers_mkdir ? "; or mkdir"
                            : "");
+}
+
+const cJSON *schema_find_unsupported(const char *path, const cJSON *doc, const struct bytes *stored, char **ret_why)
+{
+    const struct path_row *row = path_row_of(path);
+    bool counts = stored && !(row->flags & PATH_REQUEST);
+    g_autoptr(cJSON) accepted =
+            (counts ? json_document_by(json_parse_with_nul, stored, NULL) : NULL) ?: cJSON_CreateObject();
+    if (row->flags & PATH_ENTITY)
+        cJSON_AddStringToObject(accepted, PATH_FIELD, path);
+    return row->fields ? json_find_unsupported(doc, row->fields, accepted, ret_why) : NULL;
 }
 
 static int check_json(const struct dialect *d, const struct path_row *row, const char *text, size_t len,

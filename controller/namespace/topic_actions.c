@@ -139,14 +139,7 @@ static void plan_assignment(
 bool plan_topic_value(
         const struct actions *a, const struct request *r, cJSON *doc, struct bytes *stored, struct plan *ret)
 {
-    bool ignored = !topic_has_counts(doc) && (cJSON_GetObjectItemCaseSensitive(doc, "config") ||
-                                                     cJSON_GetObjectItemCaseSensitive(doc, "replication_factor"));
-    if (ignored && a->admin.strict)
-        plan_refuse(ret, EINVAL,
-                "config and replication_factor are ignored with an explicit assignment: give a partition count, or "
-                "write to config/topics/%s",
-                path_name(r->path));
-    else if (topic_has_counts(doc))
+    if (topic_has_counts(doc))
         plan_counts(a, r, doc, ret);
     else
         plan_assignment(a, r, doc, stored, ret);

@@ -12,16 +12,30 @@
 #include "controller/namespace/written_text.h"
 #include "fs/base/text.h"
 
-static bool check_document(const cJSON *doc, char **ret_why)
+static bool keeps_topic(const cJSON *topic)
+{
+    return cJSON_IsFalse(cJSON_GetObjectItemCaseSensitive(topic, "delete"));
+}
+
+#define TOPIC_FIELDS FIELD("version partitions replication_factor config")
+static const struct json_field document_fields[] = {FIELD("version topics"), {0}};
+static const struct json_field fields_in_directory[] = {TOPIC_FIELDS, FIELD("delete"), {0}};
+static const struct json_field fields_in_mount[] = {TOPIC_FIELDS,
+        FIELD("delete", .only_if = keeps_topic, .advice = "only --apply reads it. In a mount, use admin/delete_topics"),
+        {0}};
+
+/* Returns the member that is wrong, or `doc` if one is missing, with a reason. Returns NULL if all is well. */
+static const cJSON *find_bad_member(const cJSON *doc, char **ret_why)
 {
     const cJSON *version = cJSON_GetObjectItemCaseSensitive(doc, "version");
-    int64_t number;
-    if (!cJSON_IsObject(cJSON_GetObjectItemCaseSensitive(doc, "topics")))
-        return json_fail(ret_why, "topics: expected an object, such as {\"orders\":{\"partitions\":3}}");
-    for (const cJSON *item = doc->child; item; item = item->next) /* Refuse unknown members: they are not defaults. */
-        if (item != version && strcmp(item->string, "topics") != 0)
-            return json_fail(ret_why, "%s: expected version or topics", text_clip(item->string));
-    return !version || json_integer(version, 1, 1, &number) || json_fail(ret_why, "version must be 1");
+    const cJSON *topics = cJSON_GetObjectItemCaseSensitive(doc, "topics");
+    const cJSON *unsupported = json_find_unsupported(doc, document_fields, NULL, ret_why);
+    if (unsupported)
+        return unsupported;
+    if (cJSON_IsObject(topics))
+        return check_version(doc, 1, /* required= */ false, ret_why) ? NULL : version;
+    *ret_why = g_strdup("topics: expected an object, such as {\"orders\":{\"partitions\":3}}");
+    return topics ? topics : doc;
 }
 
 static void unquote_count(cJSON *count)
@@ -65,7 +79,7 @@ void plan_create_topics(const struct admin *a, const char *text, struct plan *re
     g_autoptr(cJSON) doc = parse_json(text, &why);
     g_autoptr(GArray) ops = g_array_new(FALSE, FALSE, sizeof(struct create_topic));
     g_autoptr(GPtrArray) configs = g_ptr_array_new_with_free_func((GDestroyNotify)g_array_unref);
-    if (!doc || !check_document(doc, &why)) {
+    if (!doc || find_bad_member(doc, &why)) {
         plan_refuse(ret, EINVAL, "%s%s", why, doc ? "" : "; expected " NO_TOPICS_DOCUMENT " with the topics in it");
         return;
     }
@@ -73,7 +87,9 @@ void plan_create_topics(const struct admin *a, const char *text, struct plan *re
         struct create_topic op;
         GArray *config = config_edits_new();
         g_ptr_array_add(configs, config);
-        int err = topic_parse_counts(item->string, item, config, &op, &why);
+        int err = json_find_unsupported(item, fields_in_mount, NULL, &why)
+                          ? EINVAL
+                          : topic_parse_counts(item->string, item, config, &op, &why);
         if (err != 0) {
             plan_refuse(ret, err, "topic \"%s\": %s", text_clip(item->string), why);
             return;
@@ -116,18 +132,7 @@ static bool parse_field(const cJSON *topic, const cJSON *field, struct create_to
         ret->scope = SCOPE_DOCUMENT;
         return check_config(topic, /* quote= */ true, ret_why);
     }
-    if (strcmp(field->string, "version") == 0)
-        return check_version(topic, 1, /* required= */ true, ret_why);
-    return json_fail(ret_why, "%s: expected partitions, replication_factor or config", text_clip(field->string));
-}
-
-/* Returns whether the field is "delete", and `deletions` has taken it. */
-static bool take_deletion(const cJSON *topic, const cJSON *field, GHashTable *deletions)
-{
-    if (!deletions || strcmp(field->string, "delete") != 0)
-        return false;
-    g_hash_table_insert(deletions, g_strdup(topic->string), g_strdup(cJSON_IsString(field) ? field->valuestring : ""));
-    return true;
+    return strcmp(field->string, "version") != 0 || check_version(topic, 1, /* required= */ true, ret_why);
 }
 
 static bool parse_topic(const char *text, const cJSON *doc, const cJSON *topic, GHashTable *deletions,
@@ -136,9 +141,13 @@ static bool parse_topic(const char *text, const cJSON *doc, const cJSON *topic, 
     g_autofree char *why = g_strdup(topic_name_why_bad(topic->string));
     if (!why && !cJSON_IsObject(topic))
         why = g_strdup("expected an object, such as {\"partitions\":3}");
-    const cJSON *field = why ? NULL : topic->child;
-    while (field && (take_deletion(topic, field, deletions) || parse_field(topic, field, ret, &why)))
-        field = field->next;
+    const cJSON *field =
+            why ? NULL : json_find_unsupported(topic, deletions ? fields_in_directory : fields_in_mount, NULL, &why);
+    for (const cJSON *next = topic->child; next && !why; next = next->next)
+        field = parse_field(topic, next, ret, &why) ? NULL : next;
+    const cJSON *id = why ? NULL : cJSON_GetObjectItemCaseSensitive(topic, "delete");
+    if (id && !keeps_topic(topic))
+        g_hash_table_insert(deletions, g_strdup(topic->string), g_strdup(cJSON_IsString(id) ? id->valuestring : ""));
     if (!why)
         return true;
     g_autofree char *position = json_position_of(text, doc, field ? field : topic);
@@ -161,16 +170,6 @@ static void drop_throttled_replicas(const struct admin *a, const char *topic, GA
     }
 }
 
-static const cJSON *find_bad_member(const cJSON *doc)
-{
-    if (!cJSON_IsObject(doc))
-        return NULL;
-    for (const cJSON *item = doc->child; item; item = item->next)
-        if (strcmp(item->string, "topics") == 0 ? !cJSON_IsObject(item) : strcmp(item->string, "version") != 0)
-            return item;
-    return cJSON_GetObjectItemCaseSensitive(doc, "version");
-}
-
 static void clear_topic(void *item)
 {
     struct create_topic *topic = item;
@@ -186,8 +185,9 @@ GArray *topics_parse(const char *text, GHashTable *deletions, char **ret_why)
         *ret_why = topics_why_malformed(text, strlen(text)) ?: g_strdup("the text is not JSON");
         return NULL;
     }
-    if (!check_document(doc, &why)) {
-        g_autofree char *position = json_position_of(text, doc, find_bad_member(doc));
+    const cJSON *bad = find_bad_member(doc, &why);
+    if (bad) {
+        g_autofree char *position = json_position_of(text, doc, bad == doc ? NULL : bad);
         *ret_why = g_strdup_printf("%s: %s", position, why);
         return NULL;
     }

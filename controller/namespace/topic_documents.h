@@ -13,6 +13,6 @@ enum { TOPIC_DEPTH = 2 };
 /* Parses a document for `admin/topics`. Returns its topics (struct create_topic) in the order of the text, or NULL with
  * a reason that has the position. The array owns their names and configs. Pure.
  *
- * The field "delete" is an error if `deletions` is NULL. Otherwise that table gets a copy of the topic's name and of
- * the field's value, which is empty unless it is a string. */
+ * `"delete":false` means nothing. Any other value of that field is an error if `deletions` is NULL. Otherwise that
+ * table gets a copy of the topic's name and of the value, which is empty unless it is a string. */
 GArray *topics_parse(const char *text, GHashTable *deletions, char **ret_why);

@@ -177,13 +177,8 @@ static bool check_partitions(const cJSON *partitions, GHashTable *by_name, char 
     return true;
 }
 
-/* Unknown fields are refused: a misspelt one would silently leave the topic with fewer replicas or less retention. */
 static bool check_counts(const cJSON *doc, char **ret_why)
 {
-    static const char *const fields[] = {"version", "partitions", "replication_factor", "config", NULL};
-    for (const cJSON *item = doc->child; item; item = item->next)
-        if (!g_strv_contains(fields, item->string))
-            return bad_value(ret_why, "%s: expected partitions, replication_factor or config", text_clip(item->string));
     return check_int(doc, "", "partitions", 1, INT32_MAX, ret_why) &&
            (!cJSON_GetObjectItemCaseSensitive(doc, "replication_factor") ||
                    check_int(doc, "", "replication_factor", 1, INT16_MAX, ret_why)) &&
@@ -194,6 +189,17 @@ bool topic_has_counts(const cJSON *doc)
 {
     return cJSON_IsNumber(cJSON_GetObjectItemCaseSensitive(doc, "partitions"));
 }
+
+static bool lacks_counts(const cJSON *doc)
+{
+    return !topic_has_counts(doc);
+}
+
+const struct json_field topic_fields[] = {FIELD("version partitions"),
+        FIELD("replication_factor config", .only_if = topic_has_counts,
+                .advice = "config and replication_factor are ignored with an explicit assignment. Give a partition "
+                          "count, or write to config/topics"),
+        FIELD("topic_id adding_replicas removing_replicas", .only_if = lacks_counts), {0}};
 
 bool check_topic(const cJSON *doc, char **ret_why)
 {

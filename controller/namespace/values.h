@@ -3,16 +3,19 @@
  * Is a JSON value possible at all, taken by itself? Stricter than Kafka's readers (controller/json), since this is for
  * writers: types, ranges, duplicates, empty lists, names. What depends on the rest of the cluster (an unknown topic, a
  * broker that is down) is not judged here. Each returns true, or false with a reason that names the place by its key
- * path (`partitions["0"][1]`). Unknown fields are allowed everywhere. Pure.
+ * path (`partitions["0"][1]`). Which fields a document may have is declared in its row of paths.c. Pure.
  */
 #include <cjson/cJSON.h>
 #include <glib.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include "controller/kafka/dialect.h"
+#include "controller/kafka/json_fields.h"
 
 typedef bool (*value_check)(const cJSON *doc, char **ret_why);
 typedef bool (*dialect_check)(const struct dialect *d, const cJSON *doc, char **ret_why);
+
+extern const struct json_field topic_fields[], acl_fields[], config_change_fields[];
 
 /* An assignment, or counts: {"partitions":6,"replication_factor":3,"config":{...}} */
 bool check_topic(const cJSON *doc, char **ret_why);

@@ -170,6 +170,19 @@ static bool check_entity_path(const struct dialect *d, const char *path, char **
     return true;
 }
 
+static bool has_entity_path(const cJSON *doc)
+{
+    return cJSON_GetNumberValue(cJSON_GetObjectItemCaseSensitive(doc, "version")) != 1;
+}
+
+static bool has_entity_name(const cJSON *doc)
+{
+    return cJSON_GetNumberValue(cJSON_GetObjectItemCaseSensitive(doc, "version")) != 2;
+}
+
+const struct json_field config_change_fields[] = {FIELD("version"), FIELD("entity_path", .only_if = has_entity_path),
+        FIELD("entity_type entity_name", .only_if = has_entity_name), {0}};
+
 bool check_config_change(const struct dialect *d, const cJSON *doc, char **ret_why)
 {
     if (!check_object(doc, ret_why) || !check_version(doc, 2, /* required= */ true, ret_why))
@@ -251,6 +264,12 @@ bool check_delegation_token(const cJSON *doc, char **ret_why)
     }
     return true;
 }
+
+static const struct json_field acl_entry_fields[] = {FIELD("principal permissionType operation host"),
+        FIELD("patternType", .advice = "the file's path decides that. Literal entries go in kafka-acl/TYPE/NAME, and "
+                                       "prefixed ones in kafka-acl-extended/prefixed/TYPE/NAME"),
+        {0}};
+const struct json_field acl_fields[] = {FIELD("version"), FIELD("acls", .entries = acl_entry_fields), {0}};
 
 bool check_acl_entry(const struct dialect *d, const cJSON *acl, const char *where, char **ret_why)
 {

@@ -11,7 +11,6 @@
 #define TOPICS_FILE "topics.json"
 #define ACCESS_DIRECTORY "access"
 #define KEEP_FILE ".gitkeep"
-#define PATH_FIELD "path"
 
 enum definition_type { DEFINES_TOPIC, DEFINES_QUOTA, DEFINES_ACLS };
 

@@ -7,6 +7,7 @@
 #include "controller/namespace/acl_text.h"
 #include "controller/namespace/config_forms.h"
 #include "controller/namespace/config_text.h"
+#include "controller/namespace/schema.h"
 #include "controller/namespace/topic_documents.h"
 #include "controller/namespace/values.h"
 #include "controller/namespace/written_text.h"
@@ -111,12 +112,14 @@ static void reject(const struct parsing *p, const cJSON *doc, const cJSON *item,
     complain(p->complaints, p->definition->origin, "%s%s%s", item ? position : "", item ? ": " : "", why);
 }
 
-static void warn_of_other_fields(const struct parsing *p, const cJSON *object, const char *const *known)
+/* Complains of a field that --apply would not carry out, and returns whether there is one. */
+static bool reject_unsupported_field(const struct parsing *p, const cJSON *doc)
 {
-    for (const cJSON *item = object->child; item; item = item->next)
-        if (!g_strv_contains(known, item->string))
-            complaints_warn(
-                    p->complaints, p->definition->origin, "the field \"%s\" has no effect", text_clip(item->string));
+    g_autofree char *why = NULL;
+    const cJSON *field = schema_find_unsupported(p->definition->path, doc, NULL, &why);
+    if (field)
+        reject(p, doc, field, why);
+    return field != NULL;
 }
 
 static char *string_field(const cJSON *object, const char *key)
@@ -144,12 +147,13 @@ static void parse_acls(const struct parsing *p)
     g_autoptr(GArray) acls = acls_decode(NULL);
     g_autoptr(cJSON) doc = json_parse_acl_file(p->text->data, p->text->len, &why);
     const cJSON *list = cJSON_GetObjectItemCaseSensitive(doc, "acls");
+    if (reject_unsupported_field(p, doc))
+        return;
     for (const cJSON *entry = cJSON_IsArray(list) ? list->child : NULL; entry; entry = entry->next) {
         if (!read_acl_entry(p->dialect, entry, acls, &why)) {
             reject(p, doc, entry, why);
             return;
         }
-        warn_of_other_fields(p, entry, (const char *[]){"principal", "permissionType", "operation", "host", NULL});
     }
     if (acl_text_is_line(p->text->data, p->text->len)) {
         reject(p, NULL, NULL,
@@ -158,9 +162,6 @@ static void parse_acls(const struct parsing *p)
     } else if (!doc || !check_acl(p->dialect, doc, &why)) {
         reject(p, doc, doc, why);
     } else {
-        g_autofree char *file = definition_file(p->definition->path);
-        const char *path_field = definition_file_is_shortened(file) ? PATH_FIELD : NULL;
-        warn_of_other_fields(p, doc, (const char *[]){"version", "acls", path_field, NULL});
         definition_set_acls(p->definition, g_steal_pointer(&acls));
     }
 }
@@ -177,9 +178,6 @@ static void check_quota_document(
         if (!is_password && config_check_pair(e, old, item->string, value, &why) != 0)
             reject(p, doc, item, why);
     }
-    for (const cJSON *item = doc->child; item; item = item->next)
-        if (config_entity_def(e, item->string))
-            reject(p, doc, item, "this key has no effect at the top level: move it into \"config\"");
 }
 
 /* Returns the first value in "config" that is not a string, or else `doc`, so that an error can give a position. */
@@ -206,6 +204,8 @@ static void parse_quota(const struct parsing *p, struct mirror *tree)
         definition_set_config(p->definition, config_pairs(stored));
         return;
     }
+    if (reject_unsupported_field(p, doc))
+        return;
     if (config_entity_parse(p->dialect, path + strlen("/config/"), &e, &why) != 0)
         reject(p, NULL, NULL, why);
     else if (config_text_whole(

@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include "controller/kafka/json.h"
+#include "controller/namespace/schema.h"
 #include "controller/repository/parse.h"
 #include "fs/base/text.h"
 #include "fs/tree/file_name.h"

@@ -78,7 +78,7 @@ throttled() { cat "$M/.state/brokers/$1/throttled/$2/t" 2>/dev/null || true; }
     local before
     before=$(cat "$F")
     refused "$EINVAL" put_line "$F" '{"retention.ms":"5"}'
-    reason 'config is missing'
+    reason 'Keys go in "config"'
     refused "$EINVAL" bash -c "echo retention.msec=5 >>'$F'"
     reason 'retention.msec: unknown config key for this entity type; did you mean retention.ms?'
     refused "$EINVAL" bash -c "echo retention.msec= >>'$F'"

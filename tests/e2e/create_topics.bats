@@ -30,7 +30,7 @@ EINVAL|"a_b":{"partitions":1}|a_b collides with a.b
 EINVAL|"good":{"partitions":2}|good
 EINVAL|"a/b":{"partitions":1}|topic "a/b"
 EINVAL|"bad":{"partitions":{"0":[1]}}|a number of partitions
-EINVAL|"bad":{"partitions":1,"replicas":2}|replicas: expected
+EINVAL|"bad":{"partitions":1,"replicas":2}|"replicas" is not supported
 EINVAL|"bad":{"partitions":1,"replication_factor":9}|bad: 
 EINVAL|"bad":{"partitions":1,"config":{"retention.ms":"soon"}}|bad: 
 END

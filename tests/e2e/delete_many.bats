@@ -44,7 +44,8 @@ nothing_marked() { is "$(ls -A "$M/admin/delete_topics" 2>&1)" ""; }
 {"version":1,"topics":["a",7]}|topics[1]: 7: expected a string
 {"version":1,"topics":[]}|topics: expected a non-empty list of topic names, not []
 {"version":1,"topics":"a"}|topics: expected a non-empty list of topic names, not "a"
-{"version":1,"partitions":[]}|topics is missing
+{"version":1}|topics is missing
+{"version":1,"partitions":[]}|the field "partitions" is not supported
 {"version":2,"topics":["a"]}|version: expected 1, not 2
 ["a"]|["a"] is not a JSON object
 EOF

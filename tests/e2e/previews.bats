@@ -67,7 +67,6 @@ foretold_everywhere() {
     foretold 'echo "-Allow Read * User:a" >>kafka-acl/Topic/u'
     foretold 'echo 50 >.state/admin/throttle'
     foretold 'plan t 0 1 >admin/reassign_partitions'
-    foretold 'plan t 1 2,1 | jq -c ".throttle = 5" >admin/reassign_partitions'
     foretold 'mkdir brokers/topics/__transaction_state/partitions/1'
 }
 
@@ -237,7 +236,7 @@ named() { grep -oE '\bw-[0-9]+' ".state/held/$ID" | awk '!seen[$0]++' | xargs; }
     is "$(named)" 'w-11 w-0 w-1 w-2 w-3'
     held '*; afterwards the file still has 2 other offsets' "echo 'w * latest' >$G/offsets"
     held '*: deletes up to 610 messages *; start w-11 0 -> 500, * and 7 more partitions' "echo 'w * latest' >.state/admin/delete_records"
-    held '*: elects the preferred leaders of 12 partitions: w-0, * and 7 more' 'plan_for w 12 "[]" >admin/preferred_replica_election'
+    held '*: elects the preferred leaders of 12 partitions: w-0, * and 7 more' 'plan_for w 12 "[1, 2]" >admin/preferred_replica_election'
 }
 
 @test "keys, values, ACL entries and deleted topics are never cut" {

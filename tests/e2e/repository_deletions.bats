@@ -42,7 +42,7 @@ recreate() { delete_topic "$1" && topic "$1" '{"0":[1]}'; }
 
 @test "an entry without an id, an internal topic, a cluster without ids and a mount are refused" {
     local value
-    for value in true false null 7 '""' '"yes"'; do
+    for value in true null 7 '""' '"yes"'; do
         edit ".orders.delete = $value"
         unchanged run -2 review
         says "topic orders*\"delete\":\"$(id_of orders)\""
@@ -59,7 +59,7 @@ recreate() { delete_topic "$1" && topic "$1" '{"0":[1]}'; }
     save
     mark spare
     unchanged run -1 cp "$R/topics.json" "$H/.state/admin/topics"
-    reason 'delete: expected partitions'
+    reason '"delete" is not supported here: only --apply'
     start_proxy
     echo '{"Metadata":9}' >"$P/max.ApiVersions"
     run -2 review

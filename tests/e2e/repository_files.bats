@@ -95,7 +95,7 @@ listing() { find "$R" -type f -printf '%P\n' | LC_ALL=C sort | paste -sd' '; }
 2|access/config/users/u/.data|access/config/users/u|{"config":{"made-up":"1"}}
 2|access/config/ips/10.0.0.1|access/config|"made-up"
 2|access/kafka-acl/Topic/t|access/kafka-acl/Topic/t|{"version":1,"acls":[{$entry,"operation":"made-up"}]}
-0|access/kafka-acl/Topic/t|access/kafka-acl|{"version":1,"acls":[],"made-up":1}
+2|access/kafka-acl/Topic/t|access/kafka-acl|{"version":1,"acls":[],"made-up":1}
 2|topics.json|topics.json|{"made-up":1,"topics":{}}
 2|topics.json|topics.json|{"topics":{"made-up":{}}}
 2|topics.json|topics.json|{"topics":{"made-up":{"delete":true}}}

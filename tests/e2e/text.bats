@@ -205,8 +205,6 @@ LINES
     topic t '{"0":[1,2]}'
     echo log.retension.ms=5 >>"$M/config/brokers/1"
     reason 'did you mean log.retention.ms?'
-    echo "${PLAN/\"replicas\"/\"log_dir\":\"a\",\"replicas\"}" >"$M/admin/reassign_partitions"
-    grep -q 'the field "log_dir" is not part of a plan' "$M/.state/errors"
     settle
     stop_kafkafs
     run -0 "$KAFKAFS" --check "$C"

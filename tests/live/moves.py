@@ -79,7 +79,7 @@ def a_generated_plan_with_log_dirs_any_is_carried_out(c):
 @story_on('broker9')
 def a_plan_is_stored_with_znode_fields_only(c):
     c.topic('fields')
-    c.sh(write_plan('fields', [9], log_dirs=['any'], comment='text'))
+    c.sh(write_plan('fields', [9], log_dirs=['any']))
     moving(c, fields=[9])
     equal(json.loads(c.read(PLAN)), {'version': 1, 'partitions': [{'topic': 'fields', 'partition': 0, 'replicas': [9]}]})
     cancel(c, 'fields')

@@ -52,6 +52,8 @@ static const char *fault_in_format(const struct path_row *row)
     bool is_entity = row->format == FORMAT_CONFIG || row->finished_batch;
     if (checks != (row->format == FORMAT_JSON))
         return "JSON needs exactly one check, and other formats none";
+    if ((row->fields != NULL) != (row->format == FORMAT_JSON || row->format == FORMAT_CONFIG))
+        return "a document needs a list of its fields, and other formats none";
     if (row->operations.write && row->format != FORMAT_JSON)
         return "a write operation without JSON";
     if (is_entity != ((row->flags & PATH_ENTITY) != 0))
@@ -119,6 +121,7 @@ static void a_forgotten_column_is_found(void **state)
     ASSERT_FOUND("/feature", row.znodes.remove = 0);
     ASSERT_FOUND("/feature", row.znodes.instead = NULL);
     ASSERT_FOUND("/feature", row.check = NULL);
+    ASSERT_FOUND("/feature", row.fields = NULL);
     ASSERT_FOUND("/feature", row.format = FORMAT_OPAQUE);
     ASSERT_FOUND("/admin/reassign_partitions", row.area = AREA_NONE);
     ASSERT_FOUND("/config/users/u/clients/c", row.flags &= ~PATH_SECRET);
