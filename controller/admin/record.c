@@ -63,6 +63,20 @@ static GPtrArray *describe_changes(const struct record *r, enum txn_fate fate)
     return lines;
 }
 
+/* Adds a line to the summary for each detail, or one with the changed names if there are no details. */
+static void summarize(const struct record *r, enum txn_fate fate)
+{
+    enum { MAX_NAMES = 20 };
+    const char *doubt = r->in_doubt || fate == TXN_IN_DOUBT ? "may have " : "";
+    const char *part = fate == TXN_COMMITTED || *doubt ? "" : " in part";
+    g_autoptr(GPtrArray) names = r->details ? g_ptr_array_new() : text_sorted_keys(r->done);
+    g_autofree char *list = text_list(names, MAX_NAMES);
+    for (guint i = 0; i < (r->details ? r->details->len : 1); i++) {
+        const char *detail = r->details ? r->details->pdata[i] : list;
+        undo_script_add_to_summary(r->undo, g_strconcat(doubt, r->heading, part, *detail ? ": " : "", detail, NULL));
+    }
+}
+
 static void write_record(struct record *r, enum txn_fate fate)
 {
     g_autoptr(GPtrArray) lines = describe_changes(r, fate);
@@ -90,6 +104,8 @@ static void write_record(struct record *r, enum txn_fate fate)
             is_certain ? g_steal_pointer(&r->config_write) : NULL);
     if (r->first_step)
         undo_script_add(r->undo, UNDO_OTHER, r->first_step, NULL);
+    if (r->alters_cluster && r->heading)
+        summarize(r, fate);
     if (r->alters_cluster && r->is_restoration && fate == TXN_COMMITTED)
         undo_script_note_restoration(r->undo);
     else if (r->alters_cluster)
@@ -103,6 +119,7 @@ static void end_record(void *record, enum txn_fate fate)
     if (r->command && (r->has_effect || r->alters_cluster))
         write_record(r, fate);
     record_forget_undo(r);
+    g_free(r->heading);
     g_ptr_array_unref(r->changes);
     g_hash_table_unref(r->done);
     g_hash_table_unref(r->unknown);
@@ -130,11 +147,23 @@ void record_name(struct plan *plan, const char *name)
         g_hash_table_add(plan->record->done, g_strdup(name));
 }
 
+void record_detail(struct plan *plan, const char *fmt, ...)
+{
+    va_list args;
+    if (!plan->record->details)
+        plan->record->details = g_ptr_array_new_with_free_func(g_free);
+    va_start(args, fmt);
+    g_ptr_array_add(plan->record->details, g_strdup_vprintf(fmt, args));
+    va_end(args);
+}
+
 void record_add_part(struct plan *plan, const char *topic, struct record *part)
 {
     struct record *r = plan->record;
     if (!part->command)
         return;
+    for (guint i = 0; part->details && i < part->details->len; i++)
+        record_detail(plan, "%s: %s", topic, (char *)part->details->pdata[i]);
     if (!r->command || strlen(r->command) <= MAX_COMMAND)
         undo_add(plan, part->command, "");
     if (!r->parts)
@@ -146,6 +175,7 @@ void record_add_part(struct plan *plan, const char *topic, struct record *part)
 
 void record_forget_undo(struct record *r)
 {
+    g_clear_pointer(&r->details, g_ptr_array_unref);
     g_clear_pointer(&r->parts, g_ptr_array_unref);
     g_clear_pointer(&r->command, g_free);
     g_clear_pointer(&r->steps, g_free);
@@ -153,10 +183,10 @@ void record_forget_undo(struct record *r)
     g_clear_pointer(&r->config_write, config_write_free);
 }
 
-static void add_change(struct record *r, enum op_type type, const char *path)
+static char *change_text(enum op_type type, const char *path)
 {
     static const char *const verbs[] = {[OP_CREATE] = "created", [OP_SET] = "changed", [OP_DELETE] = "removed"};
-    g_ptr_array_add(r->changes, g_strdup_printf("%s %s", verbs[type], path));
+    return g_strdup_printf("%s %s", verbs[type], path);
 }
 
 void record_close(const struct request *request, struct plan *plan)
@@ -171,12 +201,12 @@ void record_close(const struct request *request, struct plan *plan)
     r->is_restoration = request->context == CONTEXT_RESTORATION;
     /* Record a removal even if there is nothing to undo. For example, it can cancel moves that have not begun. */
     r->has_effect |= request->type == REQ_UNLINK;
+    enum op_type type = creates ? OP_CREATE : OP_SET;
+    if (request->type == REQ_UNLINK || request->type == REQ_RMDIR)
+        type = OP_DELETE;
+    r->heading = change_text(type, path + 1);
     if (r->sent || !waits)
-        add_change(r,
-                request->type == REQ_UNLINK || request->type == REQ_RMDIR ? OP_DELETE
-                : creates                                                 ? OP_CREATE
-                                                                          : OP_SET,
-                path);
+        g_ptr_array_add(r->changes, change_text(type, path));
     if (creates) { /* Do not list a name that the logged path already ends with. */
         g_hash_table_remove(r->done, path_name(path));
         g_hash_table_remove(r->unknown, path_name(path));
@@ -184,7 +214,7 @@ void record_close(const struct request *request, struct plan *plan)
     for (size_t i = 0; waits && i < plan->txn->n_ops; i++) {
         const struct op *op = &plan->txn->ops[i];
         if (op->type != OP_CHECK && (i == 0 || !(op->flags & CREATE_SEQUENTIAL)))
-            add_change(r, op->type, op->path);
+            g_ptr_array_add(r->changes, change_text(op->type, op->path));
     }
     plan->record = NULL;
     if (!waits)

@@ -12,6 +12,8 @@ struct record {
     bool confirmed; /* the write was held, and `confirmer` has confirmed it */
     uid_t confirmer;
     GPtrArray *changes;         /* char*, such as "created /brokers/topics/orders" */
+    char *heading;              /* the same for the file that the user has written, without the first slash */
+    GPtrArray *details;         /* char*, see record_detail(); may be NULL */
     GHashTable *done, *unknown; /* the topics or partitions that have changed, and that may have changed */
     bool sent;                  /* the operation has sent a change outside the plan's transaction */
     bool applied, in_doubt;     /* some of the change has taken effect outside the transaction, or may have */
@@ -30,6 +32,9 @@ struct record *record_begin(const struct admin *a, struct plan *plan);
 /* Adds a topic or partition to the record's `done`. Use it for names that are not in the written path. It does nothing
  * if `name` is NULL or the plan has no record. */
 void record_name(struct plan *plan, const char *name);
+/* Adds a line to the summary that --run prints, such as "segment.ms 1 -> 2". It must contain no secret. Call it from an
+ * operation's `undo` step, because record_forget_undo() drops these lines too. */
+void record_detail(struct plan *plan, const char *fmt, ...) G_GNUC_PRINTF(2, 3);
 /* Adds the undo steps of `part`, the record of one topic in a write of many topics, to the plan's record. The steps get
  * their own entry in the script, so that a later write of that topic's config can replace them. */
 void record_add_part(struct plan *plan, const char *topic, struct record *part);

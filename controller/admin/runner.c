@@ -157,6 +157,8 @@ void admin_merge_plans(struct plan *plan, struct plan *more)
         plan->carried_out = false;
         if (record && record->command)
             undo_add(plan, record->command, record->steps);
+        for (guint i = 0; record && record->details && i < record->details->len; i++)
+            record_detail(plan, "%s", (char *)record->details->pdata[i]);
         if (record)
             g_hash_table_foreach(record->done, add_name_to_record, plan);
         g_auto(GStrv) warnings = g_strsplit(more->reason ? more->reason : "", "\n", -1);

@@ -8,8 +8,8 @@
 #define NOTHING "nothing, "
 
 const char undo_functions[] =
-        "status=0 moves= moved= configs= late_throttle=none late_max_moves=none\n"
-        "skipped() { printf 'skipped, changed since: %s\\n' \"$1\" >&2; }\n"
+        "status=0 left=0 moves= moved= configs= late_throttle=none late_max_moves=none\n"
+        "skipped() { printf 'skipped, changed since: %s\\n' \"$1\" >&2; left=1; }\n"
         "failed() { printf 'failed: %s\\n' \"$1\" >&2; tail -n 1 .state/errors >&2; status=1; }\n"
         "# query COMMAND...: sets text to its output, and found unless its file does not exist. Other errors fail.\n"
         "# Only the command's own error proves that a file is absent: the cluster can remove it after a test such as\n"
@@ -28,6 +28,9 @@ const char undo_functions[] =
         "load() { query cat -- \"$1\" && text=$(printf %s \"$text\" | tr -d ' \\t\\r\\n'); }\n"
         "has() { load \"$1\" && case $text in *\"$2\"*) ;; *) false ;; esac; }\n"
         "lacks() { load \"$1\" && case $text in *\"$2\"*) false ;; esac; }\n"
+        "# has_acls FILE JSON: the file has exactly these entries. Their order depends on the kind of mount.\n"
+        "entries() { printf '%s\\n' \"$1\" | tr '{}' '\\n\\n' | LC_ALL=C sort; }\n"
+        "has_acls() { load \"$1\" && [ \"$(entries \"$text\")\" = \"$(entries \"$2\")\" ]; }\n"
         "# committed DIRECTORY LINE...: the group has these offsets\n"
         "committed() {\n"
         "    query cat -- \"$1/offsets\" || return\n"
@@ -90,7 +93,7 @@ const char undo_functions[] =
         "    case $own in\n"
         "    \"$2\") { [ \"$2\" = none ] || moves_end; } && echo \"$3\" >\".state/admin/$1\" || failed \"$step\" ;;\n"
         "    none | \"$3\") ;;\n"
-        "    *) skipped \"$step\" ;;\n"
+        "    *) echo \"kept the $1 of this mount: $own\" >&2 ;;\n"
         "    esac\n"
         "}\n"
         "# find_throttled: sets throttled to those of the configs that have a throttle\n"
@@ -103,6 +106,7 @@ const char undo_functions[] =
         "    [ -n \"$configs\" ] && find_throttled || return 0\n"
         "    [ -n \"$moved\" ] || { cat .state/settled >/dev/null; find_throttled; } || return 0\n"
         "    echo 'a throttle is still set in the cluster:' $throttled >&2\n"
+        "    left=1\n"
         "}\n";
 
 char *undo_write_command(const char *data, size_t len, const char *redirection, const char *file)

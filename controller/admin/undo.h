@@ -12,7 +12,8 @@ extern const char undo_functions[];
 
 /* Returns a one-line shell command that writes exactly these bytes. `redirection` is ">" or ">>". */
 char *undo_write_command(const char *data, size_t len, const char *redirection, const char *file);
-/* Adds the condition that `file` contains `json` (`test` is "has") or does not ("lacks"), ignoring white space. */
+/* Adds the condition that `file` contains `json` (`test` is "has"), does not ("lacks"), or has the same ACL
+ * entries ("has_acls"). White space is ignored. */
 void undo_require(GString *condition, const char *test, const char *file, const char *json);
 /* Adds the condition that the topic has not been created, deleted or replaced in the meantime. */
 void undo_require_same_topic(GString *condition, struct mirror *m, const char *topic);

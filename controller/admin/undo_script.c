@@ -6,6 +6,8 @@
 #include "controller/kafka/dialect.h"
 #include "controller/kafka/lookup.h"
 
+enum { MAX_SUMMARY = 20 };
+
 /* The undo steps of one change. There can be a hundred thousand of these, so each is one allocation. */
 struct steps {
     GList link;                 /* in `changes` */
@@ -22,6 +24,8 @@ struct undo_script {
     size_t bytes, max_bytes, dropped;
     uint64_t n_changes; /* counts the changes that are certain and have not been restored */
     bool may_have_changed;
+    char *summary[MAX_SUMMARY];
+    size_t n_summary; /* also counts the lines that `summary` has no room for */
 };
 
 static struct steps *steps_new(enum undo_kind kind, const char *text, struct config_write *write)
@@ -159,6 +163,8 @@ void undo_script_free(struct undo_script *s)
         return;
     while (s->changes.head)
         remove_steps(s, s->changes.head->data);
+    for (size_t i = 0; i < MAX_SUMMARY; i++)
+        g_free(s->summary[i]);
     g_hash_table_unref(s->configs);
     pthread_mutex_destroy(&s->lock);
     g_free(s);
@@ -235,6 +241,29 @@ enum cluster_change undo_script_change(struct undo_script *s)
     return change;
 }
 
+void undo_script_add_to_summary(struct undo_script *s, char *line)
+{
+    pthread_mutex_lock(&s->lock);
+    if (s->n_summary < MAX_SUMMARY)
+        s->summary[s->n_summary] = g_steal_pointer(&line);
+    s->n_summary++;
+    pthread_mutex_unlock(&s->lock);
+    g_free(line);
+}
+
+GPtrArray *undo_script_summary(struct undo_script *s)
+{
+    GPtrArray *lines = g_ptr_array_new_with_free_func(g_free);
+    pthread_mutex_lock(&s->lock);
+    for (size_t i = 0; i < MIN(s->n_summary, MAX_SUMMARY); i++)
+        g_ptr_array_add(lines, g_strdup(s->summary[i]));
+    const size_t rest = s->n_summary - lines->len;
+    pthread_mutex_unlock(&s->lock);
+    if (rest > 0)
+        g_ptr_array_add(lines, g_strdup_printf("and %zu more change%s", rest, rest == 1 ? "" : "s"));
+    return lines;
+}
+
 static void append_cluster_check(GString *out, struct mirror *m)
 {
     g_autoptr(Bytes) data = lookup_data(m, "/cluster/id");
@@ -253,7 +282,8 @@ static GString *script_head(struct mirror *m)
 {
     GString *out = g_string_new("#!/bin/sh\n"
                                 "# Reverts the changes made through one kafkafs mount, newest first.\n"
-                                "# Run it in the mount's root. Steps that could do harm are comments.\n");
+                                "# Run it in the mount's root. Steps that could do harm are comments.\n"
+                                "# It exits with 1 if it leaves a change in place.\n");
     g_string_append(out, undo_functions);
     append_cluster_check(out, m);
     if (mirror_exists(m, DIALECT_ORIGIN))
@@ -261,7 +291,8 @@ static GString *script_head(struct mirror *m)
     return out;
 }
 
-/* Returns the script's last lines, which report what was not undone and run `last_step`. The caller holds the lock. */
+/* Returns the script's last lines, which report what was not undone and run `last_step`. The caller holds the lock. The
+ * script sets `status` if a step has failed, and `left` if it has left a change in place on purpose. */
 static GString *script_tail(const struct undo_script *s, const char *last_step)
 {
     GString *out = g_string_new(NULL);
@@ -276,12 +307,12 @@ static GString *script_tail(const struct undo_script *s, const char *last_step)
         g_string_append_printf(
                 out, "\necho 'not undone: %zu older changes; see the system log' >&2\nstatus=1\n", s->dropped);
     if (leaves_out)
-        g_string_append(out, "\necho 'some changes were not undone: read the comments in this script' >&2\n");
+        g_string_append(out, "\necho 'some changes were not undone: read the comments in this script' >&2\nleft=1\n");
     if (last_step)
         g_string_append_printf(out, "\n[ $status != 0 ] || %s\n", last_step);
     if (may_throttle)
         g_string_append(out, "\nreport_throttle\n");
-    return g_string_append(out, "\nexit $status\n");
+    return g_string_append(out, "\nexit $((status | left))\n");
 }
 
 /* The text is built in one allocation of its exact size, because it can have megabytes. */

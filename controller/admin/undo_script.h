@@ -54,5 +54,9 @@ void undo_script_note_change(struct undo_script *s, enum cluster_change change);
 /* Notes that a removed file has its old value again, so that its removal no longer counts as a change. */
 void undo_script_note_restoration(struct undo_script *s);
 enum cluster_change undo_script_change(struct undo_script *s);
+/* The summary has a line for each change of the cluster, oldest first. This takes ownership of `line`. */
+void undo_script_add_to_summary(struct undo_script *s, char *line);
+/* Returns the first 20 lines (char *) of the summary, and then one that counts the others. */
+GPtrArray *undo_script_summary(struct undo_script *s);
 /* Returns the script. It runs `last_step`, which may be NULL, if all its other steps have succeeded. */
 struct bytes *undo_script_text(struct undo_script *s, struct mirror *m, const char *last_step);

@@ -34,6 +34,12 @@ unsigned acl_operations_of(int8_t type)
     return sets[type];
 }
 
+unsigned acl_operations_in(const struct dialect *d, int8_t type)
+{
+    bool is_kraft = d->kraft || d->metadata_version > 0; /* A clone has only the version of its original. */
+    return acl_operations_of(type) | (is_kraft && type == ACL_RESOURCE_CLUSTER ? OPERATION_BIT(OPERATION_DELETE) : 0);
+}
+
 char *acl_operation_names(unsigned set, const char *separator)
 {
     GString *names = g_string_new(NULL);
@@ -191,7 +197,7 @@ struct bytes *acls_encode(const struct dialect *d, const GArray *acls)
 
 bool acl_has_wrong_cluster_name(const struct acl_resource *r)
 {
-    return r->type == ACL_RESOURCE_CLUSTER && strcmp(r->name, "kafka-cluster") != 0;
+    return r->type == ACL_RESOURCE_CLUSTER && strcmp(r->name, ACL_THE_CLUSTER.name) != 0;
 }
 
 char *acl_parent(int8_t type, int8_t pattern)

@@ -64,6 +64,8 @@ bool acls_remove(GArray *acls, const struct acl *acl);        /* false: it is no
 const char *acl_operation_name(int8_t operation);
 /* Returns the set of the operations that Kafka checks on this type of resource. All is not one of them. */
 unsigned acl_operations_of(int8_t type);
+/* The same for one cluster. KRaft also checks Delete on the resource Cluster, although kafka-acls.sh rejects it. */
+unsigned acl_operations_in(const struct dialect *d, int8_t type);
 /* Returns the names of a set of operations, joined by the separator. The caller frees the text. */
 char *acl_operation_names(unsigned set, const char *separator);
 /* 0: there is no such word. */
@@ -73,6 +75,7 @@ int8_t acl_permission_number(const char *text);
 char *acl_line(const struct acl *acl);
 
 /* The cluster resource has one name. */
+#define ACL_THE_CLUSTER ((struct acl_resource){ACL_RESOURCE_CLUSTER, PATTERN_LITERAL, "kafka-cluster"})
 bool acl_has_wrong_cluster_name(const struct acl_resource *r);
 
 /* Paths, newly allocated. The first is NULL for a resource that cannot exist. */

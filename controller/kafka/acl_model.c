@@ -10,6 +10,7 @@ struct acl_model {
     GTree *literal[N_RESOURCE_TYPES], *prefixed[N_RESOURCE_TYPES];
     uint64_t prefix_lengths; /* It has length_bit() of each prefix, so that most parts of a name need no lookup. */
     bool has_networks, networks_match;
+    unsigned cluster_operations; /* The operations that Kafka checks on Cluster, or 0 if none counts for topics. */
 };
 
 unsigned acl_covered_operations(int8_t operation, int8_t permission)
@@ -80,6 +81,7 @@ AclModel *acl_model_copy(const AclModel *m)
     copy->prefix_lengths = m->prefix_lengths;
     copy->has_networks = m->has_networks;
     copy->networks_match = m->networks_match;
+    copy->cluster_operations = m->cluster_operations;
     return copy;
 }
 
@@ -123,6 +125,18 @@ bool acl_model_has_networks(const AclModel *m)
 void acl_model_enable_networks(AclModel *m)
 {
     m->networks_match = true;
+}
+
+void acl_model_count_cluster(AclModel *m, const struct dialect *d)
+{
+    m->cluster_operations = acl_operations_in(d, ACL_RESOURCE_CLUSTER);
+}
+
+unsigned acl_model_on_topics(const AclModel *m, unsigned on_cluster)
+{
+    on_cluster &= m->cluster_operations;
+    return (on_cluster & (OPERATION_BIT(OPERATION_CREATE) | OPERATION_BIT(OPERATION_DELETE))) |
+           (on_cluster & OPERATION_BIT(OPERATION_CLUSTER_ACTION) ? OPERATION_BIT(OPERATION_READ) : 0);
 }
 
 /* ---- finding files and entries ---- */
@@ -193,6 +207,11 @@ GPtrArray *acl_model_files(const AclModel *m, const struct acl_resource *r, bool
     return files;
 }
 
+GPtrArray *acl_model_cluster_files(const AclModel *m, int8_t type)
+{
+    return type == ACL_RESOURCE_TOPIC ? covering_files(m, &ACL_THE_CLUSTER) : g_ptr_array_new();
+}
+
 /* Appends the file's entries for exactly this principal. */
 static void add_entries_of(GPtrArray *entries, const struct acl_file *file, const char *principal)
 {
@@ -243,7 +262,7 @@ static void note_entry(struct acl_decision *d, const struct acl *acl, const stru
     d->operations[ACL_ALLOW] &= ~d->operations[ACL_DENY];
 }
 
-struct acl_decision acl_model_decide(const AclModel *m, const struct acl_question *q)
+static struct acl_decision decide_by_own_files(const AclModel *m, const struct acl_question *q)
 {
     struct acl_decision decision = {0};
     g_autoptr(GPtrArray) files = covering_files(m, &q->resource);
@@ -256,6 +275,23 @@ struct acl_decision acl_model_decide(const AclModel *m, const struct acl_questio
         }
     }
     return decision;
+}
+
+struct acl_decision acl_model_decide(const AclModel *m, const struct acl_question *q)
+{
+    struct acl_decision d = decide_by_own_files(m, q);
+    if (q->resource.type != ACL_RESOURCE_TOPIC)
+        return d;
+    const struct acl_decision cluster =
+            decide_by_own_files(m, &(struct acl_question){ACL_THE_CLUSTER, q->principal, q->host});
+    const unsigned added = acl_model_on_topics(m, cluster.operations[ACL_ALLOW]) & ~d.operations[ACL_ALLOW];
+    const unsigned cancelled =
+            acl_model_on_topics(m, cluster.operations[ACL_DENY]) & ~(d.operations[ACL_ALLOW] | d.operations[ACL_DENY]);
+    FOREACH_OPERATION (operation, added | cancelled)
+        d.files[operation] = cluster.files[operation == OPERATION_READ ? OPERATION_CLUSTER_ACTION : operation];
+    d.operations[ACL_ALLOW] |= added;
+    d.operations[ACL_DENY] &= ~added;
+    return d;
 }
 
 /* Narrows the principal and the host of `q` to those of the entry. Returns false if they have no host in common. */
@@ -274,16 +310,20 @@ GArray *acl_model_overlaps(const AclModel *m, const struct acl_question *scope, 
     g_autoptr(GPtrArray) files = covering_files(m, &scope->resource);
     const guint n_covering = files->len;
     add_files_within(m, &scope->resource, files);
+    if (permission == ACL_ALLOW)
+        g_ptr_array_extend_and_steal(files, acl_model_cluster_files(m, scope->resource.type));
     for (guint i = 0; i < files->len; i++) {
         const struct acl_file *file = files->pdata[i];
-        if (!(file->operations[permission] & operations))
+        const bool is_foreign = file->resource.type != scope->resource.type;
+        if (!is_foreign && !(file->operations[permission] & operations))
             continue;
         g_autoptr(GPtrArray) entries = entries_for(file, scope->principal, /* also_narrower= */ true);
         for (guint k = 0; k < entries->len; k++) {
             const struct acl *acl = entries->pdata[k];
+            const unsigned covered = acl_covered_operations(acl->operation, permission);
             struct acl_overlap overlap = {
-                    *scope, acl_covered_operations(acl->operation, permission) & operations, file};
-            if (i >= n_covering)
+                    *scope, (is_foreign ? acl_model_on_topics(m, covered) : covered) & operations, file};
+            if (i >= n_covering && !is_foreign)
                 overlap.question.resource = file->resource;
             if (acl->permission == permission && overlap.operations != 0 && acl_model_host_matches(m, acl->host) &&
                     narrow_to_entry(&overlap.question, acl))

@@ -25,7 +25,8 @@ struct acl_question {
     const char *principal, *host;
 };
 
-/* The answer for all operations. An operation that no entry decides is in neither set, and has no file. */
+/* The answer for all operations. An operation that no entry decides is in neither set. It has a file only if that file
+ * of Cluster denies it. */
 struct acl_decision {
     unsigned operations[ACL_ALLOW + 1];         /* For each permission, the set of the operations that get it. */
     const struct acl_file *files[N_OPERATIONS]; /* The file with the narrowest resource that has a deciding entry. */
@@ -43,6 +44,14 @@ void acl_model_put(AclModel *m, const struct acl_resource *r, const char *path, 
 bool acl_model_has_networks(const AclModel *m);
 /* Lets networks match their addresses, as on brokers since Kafka 4.4. */
 void acl_model_enable_networks(AclModel *m);
+/* Lets an Allow on Cluster count for every topic where Kafka's request handlers use it: Create, ClusterAction for Read,
+ * and on KRaft Delete. It wins over a Deny on the topic, because Kafka then does not check the topic. A Deny on Cluster
+ * only cancels such an Allow. */
+void acl_model_count_cluster(AclModel *m, const struct dialect *d);
+/* Returns the files (struct acl_file *) of Cluster that count for this type of resource. */
+GPtrArray *acl_model_cluster_files(const AclModel *m, int8_t type);
+/* Returns the set of the operations on every topic that these operations on Cluster allow. */
+unsigned acl_model_on_topics(const AclModel *m, unsigned on_cluster);
 /* Returns whether an entry with this host can match any client. */
 bool acl_model_host_matches(const AclModel *m, const char *host);
 

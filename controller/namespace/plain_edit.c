@@ -81,6 +81,13 @@ static const char *why_undo_is_impossible(const struct op *op, const struct byte
     return NULL;
 }
 
+static const char *shown_value(const char *path, const struct bytes *data)
+{
+    if (!data || data->len == 0)
+        return "nothing";
+    return may_show(path, data) ? text_clip(data->data) : "(secret)";
+}
+
 static void undo_op(struct mirror *m, const struct op *op, bool raw, struct plan *plan)
 {
     mirror_rdlock(m);
@@ -91,6 +98,8 @@ static void undo_op(struct mirror *m, const struct op *op, bool raw, struct plan
     mirror_unlock(m);
     struct side now = {
             op->type != OP_DELETE, old.directory || !op->data || path_has(op->path, PATH_DIRECTORY), op->data};
+    if (data || op->data)
+        record_detail(plan, "%s -> %s", shown_value(op->path, data), shown_value(op->path, op->data));
     const char *impossible = why_undo_is_impossible(op, data, ephemeral, raw);
     if (impossible) {
         bool shown = may_show(op->path, data) && data->len <= MAX_SHOWN;

@@ -102,6 +102,7 @@ static void on_unmounted(struct app *a)
     s->has_ended = true;
     g_autofree char *waiting = notices_end_run(a->notices);
     fputs(waiting, stderr);
+    run_report_changes(a);
     run_report_held_writes(a);
     g_autofree char *saved_plan = NULL;
     bool has_lost_moves = run_moves_report(a, s->undo_command, &saved_plan);

@@ -3,6 +3,7 @@
 #include <string.h>
 #include "controller/admin/admin.h"
 #include "controller/admin/confirm/held_writes.h"
+#include "controller/admin/undo_script.h"
 #include "controller/kafka/lookup.h"
 #include "controller/namespace/policy.h"
 #include "controller/program/cluster.h"
@@ -81,6 +82,17 @@ void run_follow_held_writes(struct app *a)
     notices = a->notices;
     if (held_writes_of(a))
         held_writes_observe(held_writes_of(a), report_held_event);
+}
+
+void run_report_changes(const struct app *a)
+{
+    struct undo_script *undo = kafka_policy_admin(cluster_policy(a->cluster))->undo;
+    bool has_shown_all = a->options->interactive && a->options->confirm == CONFIRM_ALL;
+    if (!undo || !a->source.kind.live || has_shown_all || undo_script_change(undo) == CLUSTER_UNCHANGED)
+        return;
+    g_autoptr(GPtrArray) lines = undo_script_summary(undo);
+    for (guint i = 0; i < lines->len; i++)
+        run_say("%s", (char *)lines->pdata[i]);
 }
 
 void run_report_held_writes(const struct app *a)

@@ -10,6 +10,8 @@ void run_follow_held_writes(struct app *a);
 void run_expire_held_writes(const struct app *a);
 /* Prints the greeting of an interactive shell, which names the cluster and says whether it is writable. */
 void run_greet(const struct app *a);
+/* After the unmount: lists the changes of a live cluster, unless -i has shown each of them. */
+void run_report_changes(const struct app *a);
 /* After the unmount: names the writes that are still held. */
 void run_report_held_writes(const struct app *a);
 /* Prints the lines of `.state/lost_writes`, and returns whether there are any. */

@@ -47,23 +47,31 @@ static void read_directory(struct acl_reading *r, int8_t type, int8_t pattern, c
     }
 }
 
-struct failure acls_read(struct query *q, const struct acl_resource *r, const char *except, AclModel *model)
+static void read_resource(struct acl_reading *reading, const struct acl_resource *r)
 {
-    struct acl_reading reading = {q, dialect_of(q->tree), except, model, {0}};
     const char *within = NULL;
     if (acl_resource_is_pattern(r))
         within = r->pattern == PATTERN_PREFIXED ? r->name : "";
-    read_directory(&reading, r->type, PATTERN_LITERAL, within);
-    read_directory(&reading, r->type, PATTERN_PREFIXED, within);
-    read_file(&reading, r);
-    read_file(&reading, &(struct acl_resource){r->type, PATTERN_LITERAL, "*"});
+    read_directory(reading, r->type, PATTERN_LITERAL, within);
+    read_directory(reading, r->type, PATTERN_PREFIXED, within);
+    read_file(reading, r);
+    read_file(reading, &(struct acl_resource){r->type, PATTERN_LITERAL, "*"});
     g_autofree char *prefix = g_strdup(r->name);
     for (size_t len = strlen(prefix); len > 0; len--) {
         bool splits_character = ((unsigned char)prefix[len] & 0xC0) == 0x80;
         prefix[len] = '\0';
         if (!splits_character)
-            read_file(&reading, &(struct acl_resource){r->type, PATTERN_PREFIXED, prefix});
+            read_file(reading, &(struct acl_resource){r->type, PATTERN_PREFIXED, prefix});
     }
+}
+
+struct failure acls_read(struct query *q, const struct acl_resource *r, const char *except, AclModel *model)
+{
+    struct acl_reading reading = {q, dialect_of(q->tree), except, model, {0}};
+    read_resource(&reading, r);
+    if (r->type == ACL_RESOURCE_TOPIC)
+        read_resource(&reading, &ACL_THE_CLUSTER);
+    acl_model_count_cluster(model, &reading.dialect);
     return reading.failure;
 }
 

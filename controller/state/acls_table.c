@@ -106,13 +106,15 @@ static void add_host(void *host, void *unused, void *hosts)
     g_hash_table_add(hosts, host);
 }
 
-/* Appends a row for each operation that an entry decides, unless `usual` has the same answer. */
+/* Appends a row for each operation that an entry decides, unless `usual` has the same answer. If a Deny on Cluster
+ * cancels the usual Allow for this host, no entry of the topic may be left to decide, so the row names that Deny. */
 static struct acl_decision append_decision(
         GString *out, const AclModel *model, const struct acl_question *q, const struct acl_decision *usual)
 {
     const struct acl_decision d = acl_model_decide(model, q);
     const unsigned allowed = d.operations[ACL_ALLOW] & ~usual->operations[ACL_ALLOW];
-    const unsigned denied = d.operations[ACL_DENY] & ~usual->operations[ACL_DENY];
+    const unsigned denied = (d.operations[ACL_DENY] | usual->operations[ACL_ALLOW]) & ~d.operations[ACL_ALLOW] &
+                            ~usual->operations[ACL_DENY];
     FOREACH_OPERATION (operation, (allowed | denied) & acl_operations_of(ACL_RESOURCE_TOPIC))
         append_row(out, d.files[operation]->path, allowed & OPERATION_BIT(operation) ? "Allow" : "Deny",
                 acl_operation_name(operation), q->host, q->principal);
@@ -142,6 +144,7 @@ void read_topic_access(struct state_file *f)
     if (f->query->failure.err != 0)
         return;
     g_autoptr(GPtrArray) files = acl_model_files(model, &q.resource, /* also_narrower= */ false);
+    g_ptr_array_extend_and_steal(files, acl_model_cluster_files(model, q.resource.type));
     g_autoptr(GHashTable) hosts = hosts_by_principal(files);
     g_autoptr(GPtrArray) principals = text_sorted_keys(hosts);
     GHashTable *hosts_of_all = g_hash_table_lookup(hosts, ACL_ANY_PRINCIPAL);

@@ -196,6 +196,43 @@ EOF
     diff <(access orders) <("$KAFKAFS" --cat "$C" .state/topics/orders/access)
 }
 
+@test "access counts an Allow on Cluster where Kafka uses it, also against a Deny on the topic" {
+    local cluster=kafka-acl/Cluster/kafka-cluster
+    stored $cluster 'Allow All * User:eve' 'Allow ClusterAction * User:anna' 'Deny Create * User:anna' 'Allow Alter * User:ops' \
+        'Allow Create * User:maker' 'Deny Create 10.0.0.9 User:maker'
+    stored "$PREFIX/o" 'Allow Create * User:anna'
+    diff - <(access orders) <<EOF
+$LITERAL/orders Allow Read * User:anna
+$PREFIX/o Allow Create * User:anna
+$LITERAL/orders Allow Describe * User:anna
+$cluster Allow Read * User:eve
+$cluster Allow Create * User:eve
+$cluster Allow Create * User:maker
+$cluster Deny Create 10.0.0.9 User:maker
+EOF
+}
+
+@test "a preview names an Allow on Cluster that cancels a change" {
+    local cluster=kafka-acl/Cluster/kafka-cluster
+    stored $cluster 'Allow ClusterAction * User:'{anna,eve} 'Allow Create * User:bert' 'Allow Delete * User:bert'
+    save
+    wanted $LITERAL/orders 'Deny Read * User:eve' 'Allow Read * User:eve' 'Deny '{Create,Delete}' * User:bert' 'Deny Create * User:carl'
+    line_of $LITERAL/orders
+    says "User:anna loses Read from any host, but is still allowed by $cluster;"
+    says "User:bert is denied Create from any host, but is still allowed by $cluster;"
+    says 'User:bert is denied Delete from any host;' # Only KRaft checks Delete on Cluster.
+    says 'User:carl is denied Create from any host;'
+    says "User:eve is allowed Read from any host, but is in part still denied by $LITERAL/orders;"
+}
+
+@test "a preview says that a Deny of Describe stops clients, except on Cluster" {
+    wanted kafka-acl/Group/g 'Deny Describe * User:anna' 'Deny Delete * User:anna' 'Deny Describe example.org User:bert'
+    wanted kafka-acl/Cluster/kafka-cluster 'Deny Describe * User:anna'
+    line_of kafka-acl/Group/g
+    says 'User:anna is denied Describe from any host, which stops its clients'
+    is "$(grep -o 'stops its clients' changes | wc -l)" 1
+}
+
 @test "access follows a change at once, and is empty only if no entry applies" {
     topic free '{"0":[1]}'
     is "$(access free)" ''

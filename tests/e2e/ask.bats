@@ -124,6 +124,7 @@ END
     for n in 1 2 3 4; do asked $n && enter y; done
     sees 'the cluster was changed. To undo that: * -i kafka://* -- sh *outer 0>'
     is "$(config orders)" flush.messages=6,flush.ms=5,segment.ms=800000
+    [[ $(screen) != *'kafkafs: changed '* ]]
     enter "cd /; $(screen | sed -n 's/.*To undo that: //p')"
     for n in 5 6 7; do asked $n && enter y; done # Both writes of segment.ms are one step.
     sees 'outer 0>'

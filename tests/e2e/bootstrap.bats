@@ -341,7 +341,7 @@ recreate() {
     rmdir config/users/anna
     append config/topics/orders segment.ms=900000
     other 'echo segment.ms=700000 >>config/topics/orders'
-    sh -e .state/undo
+    run -1 sh -e .state/undo
     is "$(stored users/anna/.data)" '{"producer_byte_rate":"5"}'
     grep 700000 "$H/config/topics/orders"
 }

@@ -122,7 +122,7 @@ sorted() { gojq -c '.config // (.acls | sort)' "$H/$1"; }
     start guard
     enter "$H"
     echo producer_byte_rate=01 >>$Q
-    sh .state/undo
+    run -1 sh .state/undo # The new topic stays.
     is "$(sorted $Q)" '{}'
 }
 

@@ -299,7 +299,7 @@ clicks_has() { is "$(field "$M/config/topics/clicks" '.config["max.message.bytes
     diff <(grep -oP '^\| `\Kkafka[a-z_]*' "$DOCS/reference/metrics.md" | sort) <(awk '$2 == "TYPE" { print $3 }' "$M/.state/metrics" | sort)
 }
 
-@test "live-writes.md: the undo script warns if, and only if, it leaves a change in place" {
+@test "live-writes.md: the undo script warns and exits with 1 if, and only if, it leaves a change in place" {
     start_kafkafs -o guard
     topic t '{"0":[1]}'
     stop_kafkafs
@@ -309,7 +309,7 @@ clicks_has() { is "$(field "$M/config/topics/clicks" '.config["max.message.bytes
     run -0 sh -c "$(cat .state/undo)"
     is "$output$(jq -c .config config/topics/t)" '{}'
     echo retention.ms=-1 >>config/topics/t
-    run -0 sh -c "$(cat .state/undo)"
+    run -1 sh -c "$(cat .state/undo)"
     [[ $output == *"some changes were not undone"* ]]
     grep -F '"-1"' config/topics/t
 }

@@ -162,7 +162,8 @@ ECANCELED='Operation canceled'
     apply 0:2 1:3 2:3
     settle
     cp .state/undo "$W/undo"
-    sh "$W/undo"
+    run -1 sh "$W/undo"
+    is "$(grep -v waiting <<<"$output")" 'some changes were not undone: read the comments in this script' # The new topic stays.
     finish
     is "$(replicas) $(cat .state/admin/max_moves)" '1 1 1 1 1 1 none'
 }

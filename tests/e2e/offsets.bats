@@ -206,7 +206,7 @@ END
     write 't 0 1'
     cat .state/undo >"$W/undo"
     write 't 0 2'
-    run -0 sh "$W/undo"
+    run -1 sh "$W/undo"
     [[ $output == *"skipped, changed since"* ]]
     is "$(offsets)" "2 6"
 }

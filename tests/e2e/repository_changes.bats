@@ -210,7 +210,7 @@ END
     run -0 apply -f
     says "user $UID changed /kafka-acl/Topic/orders*changed /.state/admin/topics (new)*changed /config/clients/app"
     is "$(find state -type f | wc -l)" 1
-    sh -c "$(sed -n 's/.*To undo that: //p' <<<"$output")"
+    run -1 sh -c "$(sed -n 's/.*To undo that: //p' <<<"$output")"
     R=before run -1 review
     is "$(kinds)" 'manual brokers/topics/new'
 }

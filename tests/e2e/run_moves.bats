@@ -54,7 +54,7 @@ START='echo 1K >.state/admin/throttle; echo 1 >.state/admin/max_moves; cat $W/pl
 @test "no greeting offers a plan that has been undone, and the script names the throttle that the first mount left" {
     prepare
     run -1 "$KAFKAFS" -o write --run "$LIVE" -- sh -c "$START"
-    run -0 "$KAFKAFS" -o write --run "$LIVE" -- sh "$XDG_STATE_HOME"/kafkafs/undo-*
+    run -1 "$KAFKAFS" -o write --run "$LIVE" -- sh "$XDG_STATE_HOME"/kafkafs/undo-*
     is "$(replicas)" '1 1 1'
     [[ $output == *'a throttle is still set in the cluster: config/topics/t'* && $(configs) == *replicas* ]]
     open_terminal

@@ -123,7 +123,7 @@ sent() { grep -cx "$1" "$P/requests" || true; }
     until_says '*waiting for a move*' cat "$W/undo.log"
     is "$(cat .state/admin/throttle)" 1K
     echo running >.state/brokers/1/replication
-    wait $!
+    wait $! || is "$(tail -n 1 "$W/undo.log")" 'some changes were not undone: read the comments in this script' # The new topic stays.
     is "$(assigned t 0) $(cat .state/admin/throttle) $(configs)" '1 none '
 }
 

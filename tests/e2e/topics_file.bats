@@ -231,7 +231,7 @@ END
     apply '"new":{"partitions":1},"orders":{"partitions":3,"config":{"retention.ms":"700000"}}'
     is "$(grep -c "changed /$FILE (" .state/events)" 2
     cp .state/undo "$W/undo"
-    run -0 sh "$W/undo"
+    run -1 sh "$W/undo"
     is "$output" 'some changes were not undone: read the comments in this script'
     is "$(field "$H/$FILE" '[.topics[] | .partitions, .config[]]')" 1,1,3,-1
 }

@@ -20,7 +20,7 @@ begin() {
 }
 undo() {
     cat .state/undo >"$W/undo"
-    dash -eu "$W/undo"
+    dash -eu "$W/undo" || return
     settle
 }
 config() {
@@ -64,7 +64,7 @@ steps() { sed -n "s/^then echo '\?$1=\([0-9]\+\).*/\1/p; s/^then echo -$1 .*/-/p
     echo max.message.bytes= >>config/topics/u
     is "$(steps max.message.bytes) / $(steps flush.ms)" '- / -'
     grep 'what undoes it: echo max.message.bytes=20 >> config/topics/t' .state/events
-    run -0 undo
+    run -1 undo # The new topics stay.
     is "$(config topics/t)$(config topics/u)" '{}{}'
     [[ $output != *skipped* ]]
 }
@@ -95,7 +95,7 @@ steps() { sed -n "s/^then echo '\?$1=\([0-9]\+\).*/\1/p; s/^then echo -$1 .*/-/p
     echo leader.replication.throttled.rate=1 >>config/brokers/2
     cat .state/undo >"$W/script"
     echo leader.replication.throttled.rate=2 >>config/brokers/2
-    run -0 dash -eu "$W/script"
+    run -1 dash -eu "$W/script"
     is "${lines[-1]}" 'a throttle is still set in the cluster: config/brokers/2'
 }
 
@@ -110,10 +110,11 @@ steps() { sed -n "s/^then echo '\?$1=\([0-9]\+\).*/\1/p; s/^then echo -$1 .*/-/p
 }
 
 @test "an override is removed only while its fallback is what it was" {
+    begin
     echo retention.ms=86400000 >>config/topics/t
     cat .state/undo >"$W/early"
     echo log.retention.ms=1000 >>'config/brokers/<default>'
-    run -0 dash "$W/early"
+    run -1 dash "$W/early"
     [[ $output == skipped* ]]
     is "$(config topics/t)" '{"retention.ms":"86400000"}'
     undo
@@ -127,7 +128,7 @@ steps() { sed -n "s/^then echo '\?$1=\([0-9]\+\).*/\1/p; s/^then echo -$1 .*/-/p
     delete_topic t
     settle
     echo '{"partitions":1}' >brokers/topics/t
-    run -0 undo
+    run -1 undo
     [[ $output == skipped* ]]
     is "$(config topics/t)" '{}'
 }
@@ -141,7 +142,8 @@ steps() { sed -n "s/^then echo '\?$1=\([0-9]\+\).*/\1/p; s/^then echo -$1 .*/-/p
     rm -r notes
     mkdir -p new/below
     printf %s '{"config":{"x\ntouch hit\n":"1"}}' >config/brokers/1
-    undo
+    run -1 undo # No line can remove that key.
+    is "$output" 'some changes were not undone: read the comments in this script'
     [ ! -e hit ]
     [ ! -e new ]
     is "$(cat "./$name" notes/.data notes/file)" "$value$value$value"

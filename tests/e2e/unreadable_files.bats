@@ -18,9 +18,9 @@ failing() {
 }
 # undo_without FILE: runs the saved script. A test such as [ -e FILE ] succeeds, but the file is gone when it is opened.
 undo_without() {
-    run -0 failing openat ENOENT "$1" dash -eu "$W/undo"
+    run -1 failing openat ENOENT "$1" dash -eu "$W/undo"
     grep -q INJECTED "$W/trace"
-    [[ $output == 'skipped, changed since'* ]]
+    [[ $output == 'skipped, changed since'* && $output != *failed* && $output != *"$ENOENT"* ]]
 }
 # undo_cannot_read FILE: the script must fail, change nothing, and not even try to write the file.
 undo_cannot_read() {

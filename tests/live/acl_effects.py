@@ -188,8 +188,8 @@ def allowed_by_rows(rows, principal):
     return {operation for operation, permission in permissions.items() if permission == 'Allow'}
 
 
-def allowed_by_kafka(c, topic, users):
-    command = jvm.command(str(c.dir / 'operations'), str(Path(__file__).with_name('AuthorizedOperations.java')),
+def allowed_by_kafka(c, topic, users, program='AuthorizedOperations.java'):
+    command = jvm.command(str(c.dir / 'operations'), str(Path(__file__).with_name(program)),
                           c.address(1, 'SASL_PLAINTEXT'), topic, *users, kafka=c.servers.version)
     output = subprocess.run(command, stdout=subprocess.PIPE, text=True, timeout=4 * PATIENCE, check=True).stdout
     return {user: set(map(camel_case, operations.split())) for user, operations in re.findall(r'^user (\S+) (.*)', output, re.M)}
@@ -218,6 +218,40 @@ def access_shows_what_clients_may_do(c):
             c.settle()
             equal(table(c.read(f'.state/topics/{t.topic}/access')), rows)
         eventually(agrees)
+
+
+@story
+def access_counts_the_entries_of_the_cluster(c):
+    """The topic denies everything to these users. The last one deletes it on KRaft."""
+    topic = 'overruled'
+    on_cluster = {'overruled_admin': ['Allow Alter *'], 'overruled_maker': ['Allow Create *'], 'overruled_copier': ['Allow ClusterAction *'],
+                  'overruled_barred': ['Allow All *', 'Deny Create 127.0.0.1', 'Deny Delete *'], 'overruled_remover': ['Allow Delete *']}
+    entries = [(CLUSTER, f'{entry} User:{user}') for user, own in on_cluster.items() for entry in own]
+    entries += [(f'{LITERAL}{topic}', f'Deny All * User:{user}') for user in on_cluster]
+    c.full_topic(topic, '1,2')
+    c.given(*(f'set-password {user} secret' for user in on_cluster))
+    errors = c.logged('errors', lambda: c.sh('mkdir -p kafka-acl/Cluster; ' + '; '.join(f"echo '{line}' >>{file}" for file, line in entries)))
+    equal('has no operation Delete' in errors, 'kraft' not in c.traits)
+    c.catch_up()
+    rows = table(c.read(f'.state/topics/{topic}/access'))
+    of_kafka = allowed_by_kafka(c, topic, on_cluster, 'ClusterRights.java')
+    equal({user: allowed_by_rows(rows, f'User:{user}') for user in on_cluster}, of_kafka)
+    equal(list(of_kafka.values()), [set(), {'Create'}, {'Read'}, {'Read'}, {'Delete'} if 'kraft' in c.traits else set()])
+    c.sh('; '.join(f"echo '-{line}' >>{file}" for file, line in entries))
+    if 'kraft' not in c.traits:
+        delete(c, topic)
+    c.shows(f'topics {topic}', 'none')
+
+
+@story_on('kafka')
+def a_deny_of_describe_stops_a_consumer_that_may_read(c):
+    with team(c, 'unseen', 'unseen_app') as t:
+        t.entries(t.literal, 'Allow Read * User:unseen_app')
+        t.preview_and_apply()
+        c.reads('unseen_app', t.topic, '100')
+        t.entries(t.literal, 'Allow Read * User:unseen_app', 'Deny Describe * User:unseen_app')
+        find('User:unseen_app is denied Describe from any host, which stops its clients', t.preview_and_apply())
+        c.reads('unseen_app', t.topic, DENIED)
 
 
 # ---- clusters of their own ----

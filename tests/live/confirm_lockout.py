@@ -5,6 +5,7 @@ from confirm_tools import stories_of
 from held import confirming
 from story import story, write_acls
 from suite import suite
+from undo import run_undo
 
 ALLOW_EVERYONE = 'allow.everyone.if.no.acl.found=true\n'
 
@@ -21,6 +22,16 @@ def a_first_acl_passes_where_brokers_deny_by_default(c):
         c.reads('newcomer', 'first_acl', '100')
 
 
+def the_undo_script_keeps_a_first_grant_that_closes_the_topic(c):
+    c.full_topic('closed')
+    c.given('set-password outsider secret')
+    c.mount()
+    c.sh(write_acls('closed', kim='Allow'))
+    run_undo(c, status=1)
+    c.shows('acls closed', 'kim=ALLOW')
+    c.reads('outsider', 'closed', DENIED)
+
+
 @suite('lockout')
 def brokers_allow_everyone(run):
     judge = run.judge()
@@ -28,4 +39,4 @@ def brokers_allow_everyone(run):
     kafka.start('4.4.0', ALLOW_EVERYONE)
     zk.start(ALLOW_EVERYONE)
     clone.start(zk)
-    run.stories(clusters, stories_of(FirstAcl))
+    run.stories(clusters, [*stories_of(FirstAcl), story(the_undo_script_keeps_a_first_grant_that_closes_the_topic)])

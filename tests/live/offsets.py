@@ -62,7 +62,9 @@ def undo_restores_offsets_with_their_metadata_and_a_deleted_group(c):
     equal((c.ask('committed restored'), c.ask('resume a/copy restored')), ('none', '18'))
     assert not c.exists('.state/groups/restored')
     find(r'user \d+ removed /.state/groups/restored; ', c.read('.state/events'))
-    find('some changes were not undone', run_undo(c))
+    status, output = c.attempt('cat .state/undo > "$W/undo"; dash "$W/undo"')
+    equal(status, 1)
+    find('some changes were not undone', output)
     find('# not undone: .* out of range: 1 in restored-1', (c.dir / 'undo').read_text())
     equal([c.ask(request) for request in ('committed restored', 'commit-metadata restored', 'committed a/copy')],
           ['7', 'it%27s+%5C%25%0A', 'none'])

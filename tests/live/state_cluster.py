@@ -178,7 +178,7 @@ class Trio(Real):
             'brokers/3/safe_to_stop': 'yes'}
         self.acls = truth.acls(self) if controlled else self.acls
         known['tables/acls'] = self.acls
-        known['topics/orders/access'] = truth.access(self.acls, 'orders')
+        known['topics/orders/access'] = truth.access(self.acls, 'orders', self.kraft)
         if controlled and self.kraft:
             known['tables/quorum'] = truth.quorum(self)
             known['controller/broker'] = next(row[0] for row in known['tables/quorum'] if row[1] == 'leader')

@@ -36,12 +36,16 @@ def acls(c):
             for pattern, kind, name, permission, operation, host, principal, *_ in c.rows('acl-rows')]
 
 
-def access(acl_rows, topic):
+def access(acl_rows, topic, is_kraft):
     """The rows of topics/T/access, from those of tables/acls. It handles only Allow entries for any host and one user."""
     operations = 'Read', 'Write', 'Create', 'Delete', 'Alter', 'Describe', 'DescribeConfigs', 'AlterConfigs'
     covered = {'All': operations, 'Read': ('Read', 'Describe'), 'DescribeConfigs': ('DescribeConfigs',)}
-    return [[file, permission, operation, host, principal] for file, permission, granted, host, principal in acl_rows
+    rows = [[file, permission, operation, host, principal] for file, permission, granted, host, principal in acl_rows
             if file in (f'kafka-acl/Topic/{topic}', 'kafka-acl/Topic/*') for operation in covered[granted]]
+    return rows + [[file, permission, operation, host, principal] for file, permission, granted, host, principal in acl_rows
+                   if (file, granted) == ('kafka-acl/Cluster/kafka-cluster', 'All')
+                   for operation in ('Read', 'Create', *(['Delete'] if is_kraft else []))
+                   if [permission, operation, host, principal] not in [row[1:] for row in rows]]
 
 
 def disks(c):

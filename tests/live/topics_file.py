@@ -97,7 +97,7 @@ def losses_are_held_with_their_counts(c):
         c.shows('topics third', 'none')
         c.sh('ls .state/held > .state/confirm')
         c.shows('count big', '0')
-        c.sh('cp .state/undo $W/undo; sh $W/undo')
+        equal(c.attempt('cp .state/undo $W/undo; sh $W/undo')[0], 1)  # The new topic stays.
     c.shows('config topics/small', 'retention.ms=-1')
 
 

@@ -1,14 +1,17 @@
 """.state/undo, and the undo commands in .state/events. Stories mount again to start with an empty history."""
 import json
 
+from confirm_rows import DENIED
+from held import delete
 from moves import hold, move_to_2, moving
 from story import equal, eventually, find, story, story_on, write_acls, write_json, write_plan
 
 WARNING = 'some changes were not undone: read the comments in this script'
 
 
-def run_undo(c):
-    c.sh('cat .state/undo > "$W/undo"; dash -e "$W/undo"')
+def run_undo(c, status=0):
+    result, output = c.attempt('cat .state/undo > "$W/undo"; dash -e "$W/undo"')
+    assert result == status, f'status {result}: {output}'
     c.settle()
     return (c.dir / 'undo').read_text()
 
@@ -42,6 +45,19 @@ def the_script_reverts_configs_quotas_allow_entries_and_moves(c):
     c.given('set-config brokers/1 log.cleaner.backoff.ms=')
 
 
+@story_on('real')
+def the_script_takes_back_a_first_grant(c):
+    c.full_topic('granted')
+    c.given('set-password grantee secret')
+    c.mount()
+    c.sh("echo 'Allow Read * User:grantee' >> kafka-acl/Topic/granted; echo 'Allow Read * User:kim' >> kafka-acl/Topic/granted")
+    c.reads('grantee', 'granted', '100')
+    run_undo(c)
+    c.shows('acls granted', 'none')
+    c.reads('grantee', 'granted', DENIED)
+    delete(c, 'granted')
+
+
 @story_on('broker9')
 def the_script_reverts_a_move_in_progress(c):
     c.mount()
@@ -63,7 +79,7 @@ def the_script_skips_what_has_changed_since(c):
     c.given('set-config topics/contested segment.ms=7000000', 'move contested 2,1')
     moving(c)
     c.settle()
-    c.sh('dash "$W/undo"')
+    equal(c.attempt('dash "$W/undo"')[0], 1)
     c.settle()
     c.shows('config topics/uncontested', 'none')
     c.intact('contested', 'retention.ms=-1 segment.ms=7000000')
@@ -97,7 +113,7 @@ def the_script_and_the_logs_hold_no_secret(c):
     c.mount()
     credential = json.loads(c.read(file))['config']['SCRAM-SHA-256']
     c.sh(f'echo producer_byte_rate=77 > {file}; echo -SCRAM-SHA-256 >> {file}')
-    text = run_undo(c) + c.sh('cat .state/events .state/errors "$W/kafkafs.log"')
+    text = run_undo(c, status=1) + c.sh('cat .state/events .state/errors "$W/kafkafs.log"')
     for field in 'salt', 'stored_key', 'server_key':
         assert find(f'{field}=([^,=]+)', credential) not in text
     c.shows('quotas user=dora', 'none')
@@ -113,13 +129,12 @@ def harmful_steps_are_comments(c):
     c.sh('echo retention.ms=-1 | tee -a config/topics/{extended,created}; mkdir admin/delete_topics/deleted')
     c.sh(write_acls('revoked', kim='Allow'))
     c.sh(write_acls('barred', kim='Allow', lee='Deny'))
-    c.sh(write_acls('only_entry', kim='Allow'))
     c.catch_up()
     c.produce('extended')
     script = c.sh('tee "$W/undo" < .state/undo')
     # no step is even tried, and then stopped by a guard
-    equal(c.logged('errors', lambda: equal(c.changes_nothing('dash -e "$W/undo"'), (0, WARNING))), '')
-    for name in 'created', 'extended', 'deleted', 'revoked', 'barred', 'only_entry':
+    equal(c.logged('errors', lambda: equal(c.changes_nothing('dash -e "$W/undo"'), (1, WARNING))), '')
+    for name in 'created', 'extended', 'deleted', 'revoked', 'barred':
         find(rf'^\s*#.*/{name}\b|^\s*#.* {name}\b', script)
     c.intact('extended')
 

@@ -60,12 +60,12 @@ static void check_principal(const char *principal, struct plan *plan)
                 text_clip(principal));
 }
 
-/* Warns of an operation that kafka-acls.sh rejects for this resource type. Brokers store any operation. */
-static void check_operation(const struct acl_resource *r, int8_t operation, struct plan *plan)
+/* Warns of an operation that Kafka does not check on this resource type. Brokers store any operation. */
+static void check_operation(unsigned operations, int8_t operation, struct plan *plan)
 {
-    if (operation == OPERATION_ALL || (acl_operations_of(r->type) & OPERATION_BIT(operation)))
+    if (operation == OPERATION_ALL || (operations & OPERATION_BIT(operation)))
         return;
-    g_autofree char *supported = acl_operation_names(acl_operations_of(r->type), ", ");
+    g_autofree char *supported = acl_operation_names(operations, ", ");
     plan_warn(
             plan, "this type of resource has no operation %s, only: All, %s", acl_operation_name(operation), supported);
 }
@@ -83,7 +83,8 @@ static void check_host(const char *host, struct plan *plan)
         plan_warn(plan, "the host \"%s\" matches no client: Kafka compares IP addresses", text_clip(host));
 }
 
-void acl_warn_of_unmatched(const struct acl_resource *r, const GArray *before, const GArray *after, struct plan *plan)
+void acl_warn_of_unmatched(const struct dialect *d, const struct acl_resource *r, const GArray *before,
+        const GArray *after, struct plan *plan)
 {
     for (guint i = 0; i < after->len; i++) {
         const struct acl *acl = &g_array_index(after, struct acl, i);
@@ -93,7 +94,7 @@ void acl_warn_of_unmatched(const struct acl_resource *r, const GArray *before, c
         if (acl_is_principal(acl->principal))
             check_principal(acl->principal, plan);
         check_host(acl->host, plan);
-        check_operation(r, acl->operation, plan);
+        check_operation(acl_operations_in(d, r->type), acl->operation, plan);
     }
 }
 

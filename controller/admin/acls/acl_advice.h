@@ -4,6 +4,7 @@
 #include "fs/tree/policy.h"
 
 /* Warns of new entries that can match nothing. */
-void acl_warn_of_unmatched(const struct acl_resource *r, const GArray *before, const GArray *after, struct plan *plan);
+void acl_warn_of_unmatched(const struct dialect *d, const struct acl_resource *r, const GArray *before,
+        const GArray *after, struct plan *plan);
 /* Warns of each entry that is in `before` but not in `after`. */
 void acl_warn_of_dropped(const GArray *before, const GArray *after, struct plan *plan);

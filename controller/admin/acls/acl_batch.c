@@ -105,12 +105,36 @@ static struct item *find_failed_deny(const GPtrArray *items)
     return NULL;
 }
 
-/* Removes the entries that the request has or may have newly stored, and appends to `reason` why some stay. It sends
- * one request, because removing an Allow on Cluster first could take away the permission to remove the rest. */
+/* Removes the entries of these items in one request, and updates their outcomes. Returns whether all are gone. */
+static bool remove_items(const struct admin *a, const GPtrArray *added, struct plan *plan)
+{
+    g_autoptr(GPtrArray) removals = g_ptr_array_new_with_free_func(g_free);
+    bool are_gone = true;
+    for (guint i = 0; i < added->len; i++) {
+        const struct item *item = added->pdata[i];
+        g_ptr_array_add(removals, item_new(item->step, item->entry));
+    }
+    g_autoptr(Request) r = removals->len > 0 ? send_items(a, /* removes= */ true, removals, plan) : NULL;
+    for (guint i = 0; i < removals->len; i++) {
+        const struct item *removal = removals->pdata[i];
+        /* Only a match proves that an entry is gone. Without one, the cluster may store the entry later. */
+        bool is_gone = removal->outcome == ENTRY_APPLIED && !removal->has_no_match;
+        if (removal->outcome != ENTRY_REFUSED)
+            ((struct item *)added->pdata[i])->outcome = is_gone ? ENTRY_TAKEN_BACK : ENTRY_UNKNOWN;
+        if (plan->type != PLAN_REFUSE)
+            writer_result(a, r, &removal->result, NULL, plan);
+        are_gone &= is_gone;
+    }
+    return are_gone;
+}
+
+/* Removes the entries that the request has or may have newly stored, and appends to `reason` why some stay. The Deny
+ * entries go only after the Allow entries are gone, because an Allow without its Deny grants too much. An Allow that
+ * lets a user change ACLs leads the second request instead, because that request may need it. */
 static void take_back(const struct admin *a, const GPtrArray *items, GString *reason)
 {
     __attribute__((cleanup(plan_clear))) struct plan plan = {.type = PLAN_TXN};
-    g_autoptr(GPtrArray) added = g_ptr_array_new(), removals = g_ptr_array_new_with_free_func(g_free);
+    g_autoptr(GPtrArray) first = g_ptr_array_new(), second = g_ptr_array_new();
     bool has_numbers = a->readers->service.numbers_principals, keeps_some = false;
     for (guint i = 0; i < items->len; i++) {
         struct item *item = items->pdata[i];
@@ -121,20 +145,16 @@ static void take_back(const struct admin *a, const GPtrArray *items, GString *re
             keeps_some = true;
             continue;
         }
-        g_ptr_array_add(added, item);
-        g_ptr_array_add(removals, item_new(item->step, item->entry));
+        bool covers_acls = item->step->resource.type == ACL_RESOURCE_CLUSTER &&
+                           (item->entry->operation == OPERATION_ALTER || item->entry->operation == OPERATION_ALL);
+        if (item->entry->permission == ACL_DENY)
+            g_ptr_array_add(second, item);
+        else
+            g_ptr_array_insert(covers_acls ? second : first, covers_acls ? 0 : -1, item);
     }
     record_begin(a, &plan);
-    g_autoptr(Request) r = removals->len > 0 ? send_items(a, /* removes= */ true, removals, &plan) : NULL;
-    for (guint i = 0; i < removals->len; i++) {
-        const struct item *removal = removals->pdata[i];
-        /* Only a match proves that an entry is gone. Without one, the cluster may store the entry later. */
-        bool is_gone = removal->outcome == ENTRY_APPLIED && !removal->has_no_match;
-        if (removal->outcome != ENTRY_REFUSED)
-            ((struct item *)added->pdata[i])->outcome = is_gone ? ENTRY_TAKEN_BACK : ENTRY_UNKNOWN;
-        if (plan.type != PLAN_REFUSE)
-            writer_result(a, r, &removal->result, NULL, &plan);
-    }
+    if (remove_items(a, first, &plan))
+        remove_items(a, second, &plan);
     if (keeps_some)
         g_string_append(reason, "; an entry that may have existed before, under a number, is not taken back");
     if (plan.type == PLAN_REFUSE)

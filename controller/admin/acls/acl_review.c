@@ -32,7 +32,7 @@ static bool broker_denies_by_default(const struct admin *a, int32_t broker)
            (!*class || g_str_has_prefix(class, "kafka.security.") || g_str_has_prefix(class, "org.apache.kafka."));
 }
 
-static bool cluster_denies_by_default(const struct admin *a)
+bool acl_cluster_denies_by_default(const struct admin *a)
 {
     g_autoptr(GArray) brokers = lookup_brokers(a->mirror);
     settings_ask(a->write->query, brokers);
@@ -55,7 +55,7 @@ static bool may_lock_out(const struct admin *a, const AclStates *s, const struct
     bool had_acls = files->len > 0 && !s->why_incomplete;
     const struct acl_question anybody = {*r, ACL_ANY_PRINCIPAL, ACL_ANY_HOST};
     return !had_acls && !decides_all(s->after, &anybody, acl_operations_of(r->type), ACL_ALLOW) &&
-           !cluster_denies_by_default(a);
+           !acl_cluster_denies_by_default(a);
 }
 
 /* ---- entries that do not have their effect ---- */
@@ -63,6 +63,7 @@ static bool may_lock_out(const struct admin *a, const AclStates *s, const struct
 struct acl_preview {
     struct review *review;
     const struct acl_file_change *change;
+    unsigned operations;     /* The set of the operations that Kafka checks on the resource. */
     const AclStates *states; /* NULL if nobody will see the preview */
     GHashTable *named_files; /* The set of the files (struct acl_file *) that the preview has named so far. */
     struct plan *plan;
@@ -72,8 +73,7 @@ struct acl_preview {
 /* Returns the set of the resource's operations that the entry names, without those that it only implies. */
 static unsigned named_operations(const struct acl_preview *p, const struct acl *acl)
 {
-    const unsigned all = acl_operations_of(p->change->resource.type);
-    return acl->operation == OPERATION_ALL ? all : all & OPERATION_BIT(acl->operation);
+    return acl->operation == OPERATION_ALL ? p->operations : p->operations & OPERATION_BIT(acl->operation);
 }
 
 /* Returns the files (struct acl_file *) whose entries still decide for `permission` where the entry applies. */
@@ -83,14 +83,16 @@ static GPtrArray *opposing_files(const struct acl_preview *p, const struct acl *
     unsigned operations = named_operations(p, acl);
     /* A new Allow is also meant to give what it implies. A client cannot read a topic that it may not describe. */
     if (acl->permission == ACL_ALLOW && permission == ACL_DENY)
-        operations = acl_covered_operations(acl->operation, ACL_ALLOW) & acl_operations_of(scope.resource.type);
+        operations = acl_covered_operations(acl->operation, ACL_ALLOW) & p->operations;
     g_autoptr(GArray) overlaps = acl_model_overlaps(p->states->after, &scope, operations, permission);
     GPtrArray *files = g_ptr_array_new();
     const struct acl_file *last = NULL;
     for (guint i = 0; i < overlaps->len; i++) {
         const struct acl_overlap *o = &g_array_index(overlaps, struct acl_overlap, i);
-        if (o->file == last ||
-                !(acl_model_decide(p->states->after, &o->question).operations[permission] & o->operations))
+        unsigned decided = acl_model_decide(p->states->after, &o->question).operations[permission];
+        if (permission == ACL_DENY) /* A Deny stops a consumer even if ClusterAction allows a follower's fetch. */
+            decided |= OPERATION_BIT(OPERATION_READ);
+        if (o->file == last || !(decided & o->operations))
             continue;
         last = o->file;
         g_ptr_array_add(files, (void *)last);
@@ -153,6 +155,14 @@ void acl_review_claim(struct review *review, const char *path, const struct acl 
     review_claim(review, path, line);
 }
 
+/* Returns whether the entry is a Deny of Describe on something that clients look up before they read or write. */
+static bool stops_clients(const struct acl_preview *p, const struct acl *acl)
+{
+    const bool is_used_by_clients = p->operations & (OPERATION_BIT(OPERATION_READ) | OPERATION_BIT(OPERATION_WRITE));
+    return acl->permission == ACL_DENY && acl->operation == OPERATION_DESCRIBE && is_used_by_clients &&
+           acl_model_host_matches(p->states->after, acl->host);
+}
+
 /* Adds to the preview the entries of `side` that `other` lacks, and returns their number. The facts that a confirmation
  * compares are noted entry by entry, because brokers list entries in any order. */
 static guint describe_entries(const struct acl_preview *p, const GArray *side, const GArray *other, bool is_old)
@@ -174,6 +184,8 @@ static guint describe_entries(const struct acl_preview *p, const GArray *side, c
         bool takes_access = is_old != denies;
         if (p->states)
             append_opposition(p, acl, takes_access ? ACL_ALLOW : ACL_DENY, clause);
+        if (p->states && !is_old && stops_clients(p, acl))
+            g_string_append(clause, ", which stops its clients even if they may read or write");
         (is_old || denies ? review_loss : review_change)(p->review, "%s", clause->str);
         changed++;
     }
@@ -187,6 +199,9 @@ static unsigned allowed_operations(const AclModel *m, const struct acl_resource 
     unsigned operations = 0;
     for (guint i = 0; i < files->len; i++)
         operations |= ((const struct acl_file *)files->pdata[i])->operations[ACL_ALLOW];
+    g_autoptr(GPtrArray) of_cluster = acl_model_cluster_files(m, r->type);
+    for (guint i = 0; i < of_cluster->len; i++)
+        operations |= acl_model_on_topics(m, ((const struct acl_file *)of_cluster->pdata[i])->operations[ACL_ALLOW]);
     return operations;
 }
 
@@ -204,8 +219,6 @@ static char *operations_lost(const struct acl_preview *p)
     }
     if (allowed == 0 && (lost & OPERATION_BIT(OPERATION_ALL)))
         return g_strdup("anything");
-    if (p->change->resource.type == ACL_RESOURCE_TOPIC) /* An entry of Cluster can also allow to create a topic. */
-        lost &= ~OPERATION_BIT(OPERATION_CREATE);
     return acl_operation_names(lost & ~allowed, " or ");
 }
 
@@ -250,11 +263,12 @@ void acl_review(const struct admin *a, const struct acl_file_change *change, boo
     bool may_be_shown = review->mode == CONFIRM_ALL || !only_adds_allows(change);
     g_autoptr(AclStates) states = may_be_shown ? acl_states_of_change(a, change) : NULL;
     g_autoptr(GHashTable) named_files = g_hash_table_new(NULL, NULL);
-    const struct acl_preview p = {review, change, states, named_files, plan, by_lines};
+    const struct acl_preview p = {
+            review, change, acl_operations_in(&a->dialect, change->resource.type), states, named_files, plan, by_lines};
     g_autofree char *term = g_strconcat("the number of entries in ", change->path + 1, NULL);
     if (!by_lines)
         review_bind(review, term, "%u", change->before->len);
-    else if (change->after->len == 0 && !cluster_denies_by_default(a))
+    else if (change->after->len == 0 && !acl_cluster_denies_by_default(a))
         review_bind(review, "whether it removes the last entry, which may open the resource to everyone", "it does");
     guint removed = describe_entries(&p, change->before, change->after, /* is_old= */ true);
     guint added = describe_entries(&p, change->after, change->before, /* is_old= */ false);

@@ -10,7 +10,6 @@
 #include "controller/admin/last_reads.h"
 #include "controller/admin/record.h"
 #include "controller/admin/undo.h"
-#include "controller/admin/undo_script.h"
 #include "controller/admin/writer.h"
 #include "controller/config/node_name.h"
 #include "controller/kafka/znode_edits.h"
@@ -38,6 +37,20 @@ static void add_except(GArray *to, const GArray *some, const GArray *except)
         if (!acls_contain(to, acl) && !acls_contain(except, acl))
             acls_add(to, acl);
     }
+}
+
+/* Returns the entries of `some` that `except` lacks. Those with the permission `first` come first, so that the caller
+ * can add a Deny before an Allow, and remove it after. In the other order, the Allow would apply alone for a moment. */
+static GArray *difference(const GArray *some, const GArray *except, int8_t first)
+{
+    GArray *acls = acls_decode(NULL);
+    for (guint i = 0; i < some->len; i++) {
+        const struct acl *acl = &g_array_index(some, struct acl, i);
+        if (acl->permission == first && !acls_contain(except, acl))
+            acls_add(acls, acl);
+    }
+    add_except(acls, some, except);
+    return acls;
 }
 
 /* Returns whether `some` has an entry with this permission that `others` lacks. */
@@ -82,10 +95,8 @@ static char *tool_command(struct mirror *m, const char *action, const struct acl
             r->pattern == PATTERN_PREFIXED ? " --resource-pattern-type=prefixed" : "");
 }
 
-static void append_commands(GString *out, const char *command, const GArray *some, const GArray *except)
+static void append_commands(GString *out, const char *command, const GArray *acls)
 {
-    g_autoptr(GArray) acls = acls_decode(NULL);
-    add_except(acls, some, except);
     for (guint i = 0; i < acls->len; i++) {
         const struct acl *acl = &g_array_index(acls, struct acl, i);
         const char *kind = acl->permission == ACL_DENY ? "deny" : "allow";
@@ -100,8 +111,9 @@ static char *tool_commands(struct mirror *m, const struct acl_resource *r, const
 {
     g_autofree char *add = tool_command(m, "--add", r), *remove = tool_command(m, REMOVE, r);
     GString *out = g_string_new(NULL);
-    append_commands(out, add, to, from);
-    append_commands(out, remove, from, to);
+    g_autoptr(GArray) added = difference(to, from, ACL_DENY), removed = difference(from, to, ACL_ALLOW);
+    append_commands(out, add, added);
+    append_commands(out, remove, removed);
     return g_string_free(out, FALSE);
 }
 
@@ -112,13 +124,11 @@ static bool is_plain_line(const char *entry)
     return g_regex_match_simple("^\\w+ \\w+ [!-~]+ \\w+:[ -\"$-~]*(?<! )\\z", entry, G_REGEX_RAW, 0);
 }
 
-/* Appends a shell word for each entry of `some` that `except` lacks. Returns false if one does not fit a line. */
-static bool append_lines(GString *out, const char *sign, const GArray *some, const GArray *except)
+/* Appends a shell word for each entry. Returns false if one does not fit a line. */
+static bool append_lines(GString *out, const char *sign, const GArray *acls)
 {
-    for (guint i = 0; i < some->len; i++) {
-        const struct acl *acl = &g_array_index(some, struct acl, i);
-        if (acls_contain(except, acl))
-            continue;
+    for (guint i = 0; i < acls->len; i++) {
+        const struct acl *acl = &g_array_index(acls, struct acl, i);
         g_autofree char *entry = acl_line(acl), *line = g_strconcat(sign, entry, NULL), *word = text_shell_word(line);
         if (!*acl->host || strchr(acl->host, ' ') || !is_plain_line(entry))
             return false;
@@ -133,7 +143,8 @@ static char *line_command(const char *path, const GArray *from, const GArray *to
 {
     g_autoptr(GString) lines = g_string_new(NULL);
     g_autofree char *file = name_encode_path(path + 1), *word = text_shell_word(file);
-    bool possible = append_lines(lines, "", to, from) && append_lines(lines, "-", from, to);
+    g_autoptr(GArray) added = difference(to, from, ACL_DENY), removed = difference(from, to, ACL_ALLOW);
+    bool possible = append_lines(lines, "", added) && append_lines(lines, "-", removed);
     return possible ? g_strdup_printf("printf '%%s\\n'%s >> %s", lines->str, word) : NULL;
 }
 
@@ -246,17 +257,22 @@ static void warn_of_reverts(const struct admin *a, const struct acl_update *u, s
 
 /* ---- the operation ---- */
 
-/* Returns whether the undo script needs a step for this write. A write that only reorders the entries needs one only if
- * an older step of the script runs on the condition that the file has the old order. */
-static bool needs_undo_step(const struct admin *a, const struct acl_update *u)
+/* Returns whether the write has given a resource without entries only Allow entries, and removing them is known not to
+ * open the resource to everyone. */
+static bool is_revocable_first_grant(const struct admin *a, const struct acl_update *u)
 {
-    if (!has_same_entries(u) || u->after->len == 0 || !acls_are_all(u->listed, u->node.now))
-        return true;
-    g_autoptr(Bytes) old = acls_encode(&a->dialect, u->before), now = acls_encode(&a->dialect, u->after);
-    g_autofree char *file = name_encode_path(u->path + 1);
-    g_autoptr(GString) condition = g_string_new(NULL);
-    undo_require(condition, "has", file, old->data);
-    return !bytes_equal(old, now) && undo_script_mentions(a->undo, condition->str);
+    return u->before->len == 0 && u->after->len > 0 && !has_extra(u->after, u->before, ACL_DENY) &&
+           acl_cluster_denies_by_default(a);
+}
+
+static void record_entries(const struct acl_update *u, struct plan *plan)
+{
+    g_autoptr(GArray) changed = changed_entries(u);
+    for (guint i = 0; i < changed->len; i++) {
+        const struct acl *acl = &g_array_index(changed, struct acl, i);
+        g_autofree char *line = acl_line(acl);
+        record_detail(plan, "%s %s", acls_contain(u->after, acl) ? "added" : "dropped", line);
+    }
 }
 
 static void undo(const struct admin *a, void *state, struct plan *plan)
@@ -266,31 +282,35 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
         undo_nothing(plan, "it was a temporary file");
         return;
     }
-    if (!needs_undo_step(a, u))
+    if (has_same_entries(u) && u->after->len > 0 && acls_are_all(u->listed, u->node.now))
         return;
-    const char *widens = how_dropping_widens(u->after, u->before);
+    record_entries(u, plan);
     if (changes_named_principal(u)) {
         g_autofree char *commands = line_command(u->path, u->after, u->before);
         undo_comment(plan, commands, "the cluster lists principals under numbers, so the old entries are not certain");
         return;
     }
-    if (widens) { /* Offer other commands, because guard() would refuse a write of the whole old value. */
-        g_autofree char *commands = u->op->expected ? line_command(u->path, u->after, u->before) : NULL;
-        if (!commands)
-            commands = tool_commands(a->mirror, u->resource, u->after, u->before);
-        undo_comment(plan, commands, "it would %s", widens);
-        return;
-    }
     g_autoptr(Bytes) old = acls_encode(&a->dialect, u->before), now = acls_encode(&a->dialect, u->after);
     g_autofree char *line = g_strconcat(old->data, "\n", NULL), *file = name_encode_path(u->path + 1);
+    g_autoptr(GString) condition = g_string_new(NULL);
+    undo_require(condition, u->after->len > 0 ? "has_acls" : "lacks", file, u->after->len > 0 ? now->data : "acls");
+    const char *widens = how_dropping_widens(u->after, u->before);
+    if (widens) { /* Use other commands, because guard() would refuse a write of the whole old value. */
+        bool is_harmless = is_revocable_first_grant(a, u);
+        g_autofree char *lines = u->op->expected || is_harmless ? line_command(u->path, u->after, u->before) : NULL;
+        g_autofree char *tool = lines ? NULL : tool_commands(a->mirror, u->resource, u->after, u->before);
+        if (is_harmless && lines)
+            undo_step(plan, condition->str, lines);
+        else
+            undo_comment(plan, lines ? lines : tool, "it would %s", widens);
+        return;
+    }
     g_autofree char *command = undo_write_command(line, strlen(line), ">", file);
     if (a->dialect.admin_api && u->after->len == 0 && u->resource->type != ACL_RESOURCE_TOPIC) {
         /* The undo must create the directory, which disappears with its last file. */
         g_autofree char *parent = acl_parent(u->resource->type, u->resource->pattern), *write = command;
         command = g_strdup_printf("mkdir -p %s && %s", parent + 1, write);
     }
-    g_autoptr(GString) condition = g_string_new(NULL);
-    undo_require(condition, u->after->len > 0 ? "has" : "lacks", file, u->after->len > 0 ? now->data : "acls");
     if (has_extra(u->before, u->after, ACL_ALLOW))
         undo_comment(plan, command, "it would add an Allow entry");
     else
@@ -358,7 +378,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     const struct acl_file_change change = change_of(u);
     if (u->op->expected || a->write->review)
         acl_warn_of_last_entry(a, &change, plan);
-    acl_warn_of_unmatched(&change.resource, u->before, u->after, plan);
+    acl_warn_of_unmatched(&a->dialect, &change.resource, u->before, u->after, plan);
     acl_warn_of_own_loss(a, &change, plan);
     warn_of_reverts(a, u, plan);
     if (!u->op->expected && !review_is_preview(a->write->review)) /* A preview already lists dropped entries. */

@@ -249,6 +249,25 @@ static bool changes_znode(const struct entity_update *u)
     return !u->described && (!u->node.exists || u->op->scope == SCOPE_NODE || !config_is_well_formed(u->node.now));
 }
 
+void config_record_values(const struct entity_update *u, struct plan *plan)
+{
+    g_autoptr(GPtrArray) keys = config_changed_keys(u->before, u->after);
+    g_autoptr(GString) text = g_string_new(NULL);
+    for (guint i = 0; i < keys->len; i++) {
+        const char *key = keys->pdata[i], *old = g_hash_table_lookup(u->before, key);
+        const char *value = g_hash_table_lookup(u->after, key);
+        g_string_append_printf(text, "%s%s%s ", i > 0 ? ", " : "", value ? "" : "dropped ", text_clip(key));
+        if (protected_is_secret(&u->entity, key))
+            g_string_append(text, !value ? "(secret)" : old ? "(secret) replaced" : "(secret) set");
+        else if (value)
+            g_string_append_printf(text, "%s -> %s", old ? text_clip(old) : "unset", text_clip(value));
+        else
+            g_string_append_printf(text, "(was %s)", text_clip(old));
+    }
+    if (keys->len > 0)
+        record_detail(plan, "%s", text->str);
+}
+
 void config_undo(const struct admin *a, void *state, struct plan *plan)
 {
     const struct entity_update *u = state;
@@ -270,6 +289,7 @@ void config_undo(const struct admin *a, void *state, struct plan *plan)
         undo_nothing(plan, u->op->temporary ? "it was a temporary file" : "no value changed");
         return;
     }
+    config_record_values(u, plan);
     g_autofree char *result = state_digest(a, u, u->after);
     config_write_free(plan->record->config_write);
     plan->record->config_write = config_write_new(u->path, result);

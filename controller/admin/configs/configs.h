@@ -35,3 +35,5 @@ void config_expect_review(const struct admin *a, const struct entity_update *u);
 /* Returns the shell command that sets the key, or removes it if `value` is NULL. The caller frees it. */
 char *config_command(const struct entity_update *u, const char *key, const char *value);
 operation_step config_undo;
+/* Adds the old and the new value of each changed key to the plan's record (record_detail()). */
+void config_record_values(const struct entity_update *u, struct plan *plan);

@@ -187,6 +187,8 @@ static void undo_topic(const struct group_change *c, const target_list *targets,
 
 void group_change_undo(const struct group_change *c, struct plan *plan)
 {
+    if (c->targets.n > 0)
+        record_detail(plan, "%s", targets_describe(c->query, &c->targets, /* from_start= */ false));
     FOREACH_TOPIC_OF (of_topic, &c->targets)
         undo_topic(c, &of_topic, plan);
 }

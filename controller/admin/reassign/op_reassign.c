@@ -193,6 +193,7 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
         g_autofree char *topic = text_shell_word(m->topic);
         g_string_append_printf(script, "if %s && target %s %d '%s'\nthen move %s %d '%s'\nelse skipped %s-%d\nfi\n",
                 same->str, topic, m->partition, now->str, topic, m->partition, old->str, topic, m->partition);
+        record_detail(plan, "%s %s -> %s", name, old->str, now->str);
         reassignment_add(way_back, m->topic, m->partition, previous);
     }
     if (way_back->len == 0) {

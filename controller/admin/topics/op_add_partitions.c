@@ -5,6 +5,7 @@
 #include "controller/admin/topics/partition_limits.h"
 #include "controller/admin/topics/topic_readers.h"
 #include "controller/admin/topics/topics.h"
+#include "controller/admin/record.h"
 #include "controller/admin/undo.h"
 #include "controller/kafka/znode_edits.h"
 #include "fs/tree/path.h"
@@ -147,8 +148,10 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
     const struct add_partitions *op = state;
     guint present = topic_count_partitions(a->mirror, op->topic);
     bool writes_back = plan->type == PLAN_TXN && present > 0 && count_partitions_after(op) <= present;
-    if (!writes_back)
-        undo_comment(plan, NULL, "partitions cannot be removed");
+    if (writes_back)
+        return;
+    record_detail(plan, "partitions %u -> %u", present, count_partitions_after(op));
+    undo_comment(plan, NULL, "partitions cannot be removed");
 }
 
 static void put_znode(const struct admin *a, void *state, struct plan *plan)

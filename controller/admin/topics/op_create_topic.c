@@ -155,6 +155,11 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
 {
     const struct creation *c = state;
     g_autofree char *command = g_strconcat("mkdir admin/delete_topics/", c->op->name, NULL);
+    g_autoptr(TopicAssignment) t = NULL;
+    int partitions = topic_assignment_decode(c->op->assignment, &t, NULL) ? (int)t->partitions->len : c->op->partitions;
+    record_detail(plan, "new topic with %d partition%s", partitions, partitions == 1 ? "" : "s");
+    if (c->config.after)
+        config_record_values(&c->config, plan);
     undo_comment(plan, command, "it would delete a topic");
 }
 

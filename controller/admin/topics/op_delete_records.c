@@ -4,6 +4,7 @@
 #include <string.h>
 #include "controller/admin/configs/effective.h"
 #include "controller/admin/targets.h"
+#include "controller/admin/record.h"
 #include "controller/admin/undo.h"
 #include "controller/admin/writer.h"
 #include "controller/kafka/staged.h"
@@ -198,9 +199,11 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
     bool deletes = false;
     WIRE_FOREACH (t, op->targets)
         deletes |= !t->uncounted;
-    if (deletes)
-        undo_comment(plan, NULL, "deleted messages cannot be restored. The write asked for the start %s",
-                targets_describe(op->query, &op->targets, /* from_start= */ true));
+    if (!deletes)
+        return;
+    const char *starts = targets_describe(op->query, &op->targets, /* from_start= */ true);
+    record_detail(plan, "start %s", starts);
+    undo_comment(plan, NULL, "deleted messages cannot be restored. The write asked for the start %s", starts);
 }
 
 /* ---- as znodes ---- */

@@ -59,6 +59,6 @@ static void assert_record(const char *lines, const char *steps)
 
     g_autoptr(Bytes) undo_bytes = undo_script_text(actions.admin.undo, mirror, NULL);
     const char *undo = undo_bytes->data;
-    g_string_append_printf(script, "%s\nexit $status\n", *lines ? steps : "");
+    g_string_append_printf(script, "%s\nexit $((status | left))\n", *lines ? steps : "");
     assert_matches("undo", undo, script->str);
 }

@@ -61,7 +61,7 @@ static const struct operation_case operations[] = {
                 {{"/kafka-acl/Topic/one", .data = ACLS(ACL("alice") "," ACL("bob"))},
                         {"/kafka-acl/Topic/one", .data = ACLS(ACL("bob"))}},
                 .undo = LEFT_OUT("it would add an Allow entry\n# echo *User:alice* > kafka-acl/Topic/one"),
-                .undo_of_first = "if has kafka-acl/Topic/one *User:alice*User:bob*\nthen echo *User:alice*\nfi\n"},
+                .undo_of_first = "if has_acls kafka-acl/Topic/one *User:alice*User:bob*\nthen echo *User:alice*\nfi\n"},
         {"reassign", REQ_CREATE, REASSIGN_PARTITIONS,
                 "{'version':1,'partitions':[{'topic':'one','partition':0,'replicas':[1,3]},"
                 "{'topic':'one','partition':1,'replicas':[2,3]}]}",

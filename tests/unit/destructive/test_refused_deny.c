@@ -22,7 +22,7 @@
 #define EVE_LINE "Deny Alter * User:eve"
 #define ANN_LINE "Allow Alter * User:ann"
 #define CREATION "CreateAcls [" BOB ", " EVE ", " ANN "]\n"
-#define TAKE_BACK "DeleteAcls [" EVE ", " ANN "]\n"
+#define TAKE_BACK "DeleteAcls [" ANN ", " EVE "]\n" /* One request, because it may need this Allow. */
 
 #define assert_lacks(text, part) assert_null(strstr(text, part))
 
@@ -270,6 +270,32 @@ static void test_a_deny_stays_if_no_allow_was_sent(void **state)
     assert_contains(fs_errors(), "a part of the change was applied");
 }
 
+/* ---- entries of a topic, which the take-back itself cannot need ---- */
+
+#define OF_TOPIC(user, permission) "2 t 3 User:" user " * 3 " permission
+#define TOPIC_CREATION "CreateAcls [" OF_TOPIC("bob", "2") ", " OF_TOPIC("eve", "2") ", " OF_TOPIC("ann", "3") "]\n"
+
+static int append_to_topic(void)
+{
+    fake_mount(MOUNT_NOGUARD);
+    return fs_append("/kafka-acl/Topic/t", "Deny Read * User:bob\nDeny Read * User:eve\nAllow Read * User:ann\n");
+}
+
+static void test_the_allow_is_gone_before_the_deny_goes(void **state)
+{
+    assert_result(append_to_topic(), EINVAL,
+            TOPIC_CREATION "DeleteAcls [" OF_TOPIC("ann", "3") "]\nDeleteAcls [" OF_TOPIC("eve", "2") "]\n");
+    assert_int_equal(fake.acls.n, 0);
+}
+
+static void test_the_deny_stays_while_the_allow_does(void **state)
+{
+    fake.after = keep_the_allow;
+    assert_result(append_to_topic(), EINVAL, TOPIC_CREATION "DeleteAcls [" OF_TOPIC("ann", "3") "]\n");
+    assert_contains(fs_errors(), "remain in effect: Deny Read * User:eve, Allow Read * User:ann");
+    assert_contains(fs_read("/.state/undo"), "'-Allow Read * User:ann' '-Deny Read * User:eve'");
+}
+
 static bool has_shown_entries;
 
 static void poll_while_entries_exist(void)
@@ -305,6 +331,8 @@ int main(void)
     const struct CMUnitTest of_mount[] = {
             FAKE_TEST(test_old_entries_stay),
             FAKE_TEST(test_a_deny_stays_if_no_allow_was_sent),
+            FAKE_TEST(test_the_allow_is_gone_before_the_deny_goes),
+            FAKE_TEST(test_the_deny_stays_while_the_allow_does),
             FAKE_TEST(test_the_file_does_not_keep_what_a_poll_has_seen),
     };
     int failures = cmocka_run_group_tests_name("mount", of_both, NULL, NULL);

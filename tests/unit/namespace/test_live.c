@@ -64,6 +64,8 @@ static void remove_node(const char *path)
     mirror_apply(mirror, &(struct commit){.changes = &change, .n_changes = 1});
 }
 
+#define SCRIPT_END "\nexit $((status | left))\n"
+
 /* "record | undo" of a plan whose transaction is committed. */
 static char *commit_record(struct plan *plan)
 {
@@ -77,8 +79,7 @@ static char *commit_record(struct plan *plan)
         return g_strdup("no record");
     g_autoptr(Bytes) script_bytes = undo_script_text(actions.admin.undo, mirror, NULL);
     const char *script = script_bytes->data;
-    return g_strjoin(
-            " | ", strchr(g_strchomp(line), ' ') + 1, script + strlen(empty) - strlen("\nexit $status\n"), NULL);
+    return g_strjoin(" | ", strchr(g_strchomp(line), ' ') + 1, script + strlen(empty) - strlen(SCRIPT_END), NULL);
 }
 
 /* The plan as text, then "| warning | record | undo", must match the glob `want`. */
@@ -261,7 +262,7 @@ static void test_acls(void **state)
     check(REQ_SET, path, ACLS(ACL("b", "Deny")), "set *acl_changes_# Topic:t *# not undone: it would add an Allow*");
     node(path, ACLS(ACL("a", "Allow")), 1, 0);
     guarded(REQ_SET, path, ACLS(""), "EPERM: *last entry*");
-    check(REQ_SET, path, ACLS(ACL("a", "Allow") "," ACL("b", "Allow")), "set *\nif has kafka-acl/Topic/t *");
+    check(REQ_SET, path, ACLS(ACL("a", "Allow") "," ACL("b", "Allow")), "set *\nif has_acls kafka-acl/Topic/t *");
     check(REQ_UNLINK, path, NULL, "EPERM: *kafka-acls.sh --bootstrap-server h:9092 --remove --force --topic=t");
 }
 
@@ -353,7 +354,7 @@ static void test_undo_script_is_bounded(void **state)
     undo_script_add(script, UNDO_OTHER, "third\n", NULL);
     g_autoptr(Bytes) cut_bytes = undo_script_text(script, mirror, NULL);
     const char *cut = cut_bytes->data;
-    assert_true(g_str_has_suffix(whole, "second\nfirst\n\nexit $status\n"));
+    assert_true(g_str_has_suffix(whole, "second\nfirst\n" SCRIPT_END));
     assert_non_null(strstr(cut, "third\nsecond\n\necho 'not undone: 1 older"));
     undo_script_free(script);
 }
