@@ -105,7 +105,7 @@ END
         refused "$EINVAL" exact_dd if="$W/doc" of=$FILE
         until_says "*$why*" reasons .
     done <<'END'
-"b":{"partitions":1,"replicas":2}}}|line 3, column 21: topic "b": replicas: expected
+"b":{"partitions":1,"replicas":2}}}|line 3, column 21: topic "b": the field "replicas"
 "good":{},\n"z":{}}}|line 3, column 1: duplicate key "good", in or after topic "good"
 "b":{"partitions":1|incomplete*line 3, column 20: unexpected end*topic "b"
 "b":{"partitions":1,\n}}}|line 4, column 1: *topic "b"
@@ -114,7 +114,7 @@ END
 "b":{"config":{"k":"\xff"}}}}|line 3, column 21: not UTF-8*topic "b"
 "a/b":{}}}|line 3, column 1: topic "a/b"
 "b":null}}|line 3, column 1: topic "b": expected an object
-"b":{}},"defaults":{}}|line 3, column 9: defaults: expected
+"b":{}},"defaults":{}}|line 3, column 9: the field "defaults"
 "b":{}},"defaults":[1,]}|line 3, column 23: expected a value, not ']'*topic "b"
 END
     for rest in '' ' ' '\n' '[1]\n'; do
