@@ -33,9 +33,8 @@ struct alter_config {
     struct bytes *document;   /* SCOPE_DOCUMENT: the edits as the user wrote them, stored unchanged; may be NULL */
     const struct zstat *seen; /* the version of the node that the edits were made from; may be NULL */
     const int32_t *broker;    /* the hosted broker that a client has asked; NULL for the mount */
-    bool maybe_cut;
-    bool temporary;     /* it removes a temporary file: no guard applies, and undo does not restore it */
-    bool validate_only; /* the plan is a refusal, or nothing */
+    bool temporary;           /* it removes a temporary file: no guard applies, and undo does not restore it */
+    bool validate_only;       /* the plan is a refusal, or nothing */
 };
 
 /* Returns whether the edits, which may be NULL, do more than remove keys. */

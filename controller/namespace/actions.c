@@ -148,7 +148,7 @@ static void plan_clean_write(const struct actions *a, const struct request *r, s
         g_autoptr(Bytes) old = lookup_data(a->admin.mirror, r->path);
         if (r->type == REQ_SET && old)
             plan_refuse(ret, EINVAL, "an empty value changes nothing: the old value stays%s",
-                    row->flags & PATH_ENTITY ? ". To remove a key, append KEY= with >>" : "");
+                    row->flags & PATH_ENTITY ? ". To remove a key, append -KEY with >>" : "");
         else
             plan_refuse_with(ret, EINVAL, schema_why_needed(r->path, r->type == REQ_SET));
         return;

@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include "controller/admin/acls/acl_review.h"
 #include "controller/admin/executor.h"
 #include "controller/admin/reread.h"
 #include "controller/admin/topics/missing_topic.h"
@@ -69,7 +70,7 @@ void plan_config_write(const struct actions *a, const struct request *r, struct 
     /* Discard unconfirmed earlier writes of the same keys, even if this write is refused as mistyped. */
     for (guint i = 0; a->admin.write->review && r->type == REQ_APPEND && i < edits->len; i++)
         review_claim(a->admin.write->review, r->path, g_array_index(edits, struct config_edit, i).key);
-    bool maybe_cut = !g_str_has_suffix(r->value->data, "\n");
+    bool maybe_cut = !g_str_has_suffix(r->value->data, "\n") && !r->is_lone_line;
     if (err == 0 && !document && path_child_of(r->path, "/config/users"))
         err = password_derive(edits, maybe_cut, &why);
     if (err != 0) {
@@ -88,7 +89,6 @@ void plan_config_write(const struct actions *a, const struct request *r, struct 
             .edits = edits,
             .document = document,
             .seen = r->seen,
-            .maybe_cut = maybe_cut,
             .validate_only = r->dry_run};
     bool is_new_user = path_child_of(r->path, "/config/users") && !mirror_exists(a->admin.mirror, r->path);
     admin_alter_config(&a->admin, &op, ret);
@@ -106,8 +106,11 @@ void plan_acl_append(
         ret->type = PLAN_NOTHING;
         return;
     }
-    if (a->write->review) /* Discard unconfirmed earlier writes of this file, even if this one is refused. */
-        review_claim(a->write->review, r->path, NULL);
+    /* Discard unconfirmed earlier writes of the same entries, even if this write is refused or changes nothing. */
+    for (guint i = 0; a->write->review && i < edits.add->len; i++)
+        acl_review_claim(a->write->review, r->path, &g_array_index(edits.add, struct acl, i));
+    for (guint i = 0; a->write->review && i < edits.remove->len; i++)
+        acl_review_claim(a->write->review, r->path, &g_array_index(edits.remove, struct acl, i));
     if (err != 0)
         plan_refuse_with(ret, err, why);
     else

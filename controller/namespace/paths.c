@@ -62,7 +62,7 @@ static bool has_confirm(const struct admin *a)
 #define SETTINGS "a topic's settings are in config/topics"
 #define NO_DATA RULES(MKDIR, NEVER, RAW, \
     "Kafka reads no data here, and cannot remove a partition. To move one, write admin/reassign_partitions")
-#define USER_KEYS "To remove a quota or credential, use kafka-configs.sh or: echo KEY= >> config/users/{}/.data"
+#define USER_KEYS "To remove a quota or credential, use kafka-configs.sh or: echo -KEY >> config/users/{}/.data"
 #define USER RULES(MKDIR, NEVER, RAW, "users are not removed from the tree. " USER_KEYS)
 #define IN_USER \
     RULES(NEVER, NEVER, RAW, "a user has only .data and clients/CLIENT, which are not removed. " USER_KEYS)

@@ -60,8 +60,12 @@ acl_lines() {
     refused "$EINVAL" put_line $F 'Allow Read * User:replaced'
     reason 'must be appended, with >>'
     begin_command
-    printf 'Allow Read * User:cut' >>$F
+    { printf 'Allow Read * '; printf User:cut; } >>$F
     until_says '*has no newline*' reasons .
+    entries "$all"
+    printf 'Allow Read * User:whole' >>$F
+    { printf %s '-Allow Read * User:who'; /bin/true; echo le; } >>$F
+    refused "$EINVAL" eval "printf 'Allow Read' | busybox dd >>$F"
     entries "$all"
 
     {
@@ -89,14 +93,16 @@ passwords() {
     refused "$EINVAL" eval '{ echo bad; echo "$line"; } >>$U'
     refused "$EINVAL" eval '{ echo "${line/512/1}"; echo producer_byte_rate=6; } >>$U'
     begin_command
-    printf %s "$line" >>$U
+    { printf %s "${line%]}"; printf ]; } >>$U
     until_says '*has no newline*' reasons .
-    printf %s "$line" >$U
+    { printf %s "${line%]}"; printf ]; } >$U
     is "$(<"$H/$U")" "$before"
+    printf %s "${line/2]/2-alone]}" >>$U
+    is_password 512 4096 hunter2-alone
     for file in config/{topics/t,brokers/1,clients/u} $F admin/reassign_partitions; do
         run ! add "$file" "$line"
     done
-    add $U SCRAM-SHA-256=
+    add $U -SCRAM-SHA-256
     is "$(field "$H/$U" '.config | keys')" SCRAM-SHA-512,producer_byte_rate
 }
 
@@ -169,6 +175,8 @@ passwords() {
     add $F 'Allow Read * User:b'
     held '*User:a loses Read from any host; afterwards *; covers 1 line*' 'add $F "-Allow Read * User:a"'
     refused "$ENOENT" add $F '-Allow Read * User:typo'
+    holds "$ID"
+    add $F 'Allow Read * User:a'
     holds
     held '*User:a loses Read*User:c is denied All*' 'add $F "-Allow Read * User:a" "Deny All * User:c"'
     confirm "$ID"
@@ -187,7 +195,10 @@ passwords() {
     is_password 512 4096 hunter2-old
     confirm "$ID"
     is_password 512 4096 hunter2-new
-    held '*user u loses its credential SCRAM-SHA-512' 'add $U SCRAM-SHA-512='
+    printf %s 'SCRAM-SHA-512=[password=hunter2-alone]' >$U
+    confirm "$(ls .state/held)"
+    is_password 512 4096 hunter2-alone
+    held '*user u loses its credential SCRAM-SHA-512' 'add $U -SCRAM-SHA-512'
 
     echo 'SCRAM-SHA-512=[password=hunter2]' >notes # a file that Kafka does not read keeps any text
     rm notes

@@ -1,4 +1,5 @@
 """Topic and broker configuration: deliberate changes, validation and protected keys."""
+from held import confirm, confirming, hold
 from story import equal, find, printed_command, story, story_on, write_json
 
 
@@ -52,6 +53,55 @@ def a_protected_key_is_dropped_only_by_the_printed_command(c):
         c.shows('config topics/protected', setting)
         c.sh(printed_command(reason))
         c.shows('config topics/protected', 'none')
+
+
+@story
+def an_unset_variable_drops_neither_messages_nor_a_password(c):
+    topic, user = 'config/topics/unset', 'config/users/unset/.data'
+    c.full_topic('unset')
+    c.given('set-password unset secret')
+    reasons = [c.refused(f'echo {key}=${{UNSET-}} >> {file}', 'EPERM', f'echo -{key} >> {file}')
+               for key, file in (('retention.ms', topic), ('SCRAM-SHA-256', user))]
+    c.intact('unset')
+    c.login('unset', 'none')
+    for reason in reasons:  # As a control, the printed commands do the harm.
+        c.sh(printed_command(reason))
+    c.has_messages('unset', 0)
+    c.shows('scram unset', 'none')
+    c.login('unset', 'error SaslAuthenticationException')
+
+
+@story
+def three_held_revocations_are_all_applied(c):
+    users = 'kim', 'lee', 'dismissed'
+    c.topic('dismissed')
+    c.given('set-password dismissed secret', *(f'add-acl dismissed LITERAL {user} ALLOW' for user in (*users, 'max')))
+    with confirming(c):
+        held = [hold(c, f'echo "-Allow Read * User:{user}" >> kafka-acl/Topic/dismissed')[0] for user in users]
+        c.login('dismissed', 'dismissed')
+        confirm(c, *held)
+    c.shows('acls dismissed', 'max=ALLOW')
+    c.login('dismissed', 'none')
+
+
+@story_on('real')
+def the_offsets_topic_stays_compacted(c):
+    file, request = 'config/topics/__consumer_offsets', 'config topics/__consumer_offsets'
+    before = c.ask(request)
+    find('cleanup.policy=compact( |$)', before)
+    config = dict(pair.split('=') for pair in before.split()) | {'cleanup.policy': 'compact,delete'}
+    topics = {'version': 1, 'topics': {'__consumer_offsets': {'config': config}}}
+    for command in (f'echo cleanup.policy=delete >> {file}', f'echo -cleanup.policy >> {file}',
+                    f'sed -i s/compact/delete/ {file}', write_json(topics, '.state/admin/topics')):
+        c.refused(command, 'EPERM', 'must stay compact')
+    c.catch_up()
+    equal(c.ask(request), before)
+    try:
+        with c.mounted_with('noguard'):
+            c.sh(f'echo cleanup.policy=compact,delete >> {file}')
+        c.shows(request, before.replace('=compact', '=compact,delete'))
+    finally:
+        c.given('set-config topics/__consumer_offsets cleanup.policy=compact')
 
 
 @story

@@ -86,6 +86,44 @@ static void test_a_removal_is_held(void **state)
     assert_sends(fs_confirm(), "DeleteAcls [" TOPIC_ORDERS "User:alice *" ALLOW_READ "]\n");
 }
 
+#define REVOKES(user) "DeleteAcls [" TOPIC_ORDERS "User:" user " *" ALLOW_READ "]\n"
+
+static void test_only_a_write_of_the_same_entry_replaces_a_held_one(void **state)
+{
+    add_read_acl("User:bob", "*", ACL_ALLOW);
+    add_read_acl("User:carol", "*", ACL_ALLOW);
+    fake_mount(MOUNT_CONFIRM);
+    assert_held(fs_append(ORDERS, "-Allow Read * User:alice\n"), "User:alice loses Read");
+    assert_held(fs_append(ORDERS, "-Allow Read * User:bob\n"), "User:bob loses Read");
+    assert_held(fs_append(ORDERS, "-Allow Read * User:carol\n"), "User:carol loses Read");
+    assert_refused(fs_append(ORDERS, "-Allow Read * User:typo\n"), ENOENT, "has no entry");
+    assert_sends(fs_append(ORDERS, "allow READ * User:bob\n"), "");
+    assert_sends(fs_confirm(), REVOKES("alice") REVOKES("carol"));
+}
+
+static void hold_both_removals(void)
+{
+    add_read_acl("User:bob", "*", ACL_ALLOW);
+    fake_mount(MOUNT_CONFIRM);
+    assert_held(fs_append(ORDERS, "-Allow Read * User:alice\n"), "User:alice loses Read");
+    assert_held(fs_append(ORDERS, "-Allow Read * User:bob\n"), "User:bob loses Read");
+}
+
+static void test_held_removals_can_empty_a_file(void **state)
+{
+    hold_both_removals();
+    assert_sends(fs_confirm(), REVOKES("alice") REVOKES("bob"));
+}
+
+/* Neither preview has said that the resource may become open to everyone. */
+static void test_held_removals_do_not_open_a_resource(void **state)
+{
+    fake_set_config("files/4", "authorizer.class.name", "com.example.Authorizer");
+    hold_both_removals();
+    assert_result(fs_confirm(), EBUSY, REVOKES("alice"));
+    assert_contains(fs_errors(), "whether it removes the last entry");
+}
+
 static void test_a_first_entry_is_held_if_it_may_lock_others_out(void **state)
 {
     fake_mount(MOUNT_CONFIRM);
@@ -99,7 +137,8 @@ static void test_removing_a_credential_is_held(void **state)
 {
     fake.scram_user = "alice";
     fake_mount(MOUNT_CONFIRM);
-    assert_held(fs_append("/config/users/alice", "SCRAM-SHA-512=\n"), "user alice loses its credential");
+    assert_refused(fs_append("/config/users/alice", "SCRAM-SHA-512=\n"), EPERM, "echo -SCRAM-SHA-512 >>");
+    assert_held(fs_append("/config/users/alice", "-SCRAM-SHA-512\n"), "user alice loses its credential");
     assert_sends(fs_confirm(), "AlterUserScramCredentials [alice 2] []\n");
 }
 
@@ -113,6 +152,9 @@ int main(void)
             FAKE_TEST(test_an_entry_that_the_mount_has_not_shown_stays),
             FAKE_TEST(test_a_deny_is_held_and_an_allow_is_not),
             FAKE_TEST(test_a_removal_is_held),
+            FAKE_TEST(test_only_a_write_of_the_same_entry_replaces_a_held_one),
+            FAKE_TEST(test_held_removals_can_empty_a_file),
+            FAKE_TEST(test_held_removals_do_not_open_a_resource),
             FAKE_TEST(test_a_first_entry_is_held_if_it_may_lock_others_out),
             FAKE_TEST(test_removing_a_credential_is_held),
     };
