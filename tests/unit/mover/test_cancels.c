@@ -96,6 +96,8 @@ static void a_partly_refused_cancel_removes_only_the_throttle_of_the_cancelled_m
     assert_int_not_equal(fs_unlink(REASSIGN_PARTITIONS), 0);
     assert_throttles_become("1=5 3=5");
     assert_true(is_throttled("u", 0));
+    finish("u", 0);
+    assert_throttles_become("3=5");
 }
 
 static void lose_cancel(struct fake_call *call)
