@@ -93,9 +93,9 @@ passwords() {
     refused "$EINVAL" eval '{ echo bad; echo "$line"; } >>$U'
     refused "$EINVAL" eval '{ echo "${line/512/1}"; echo producer_byte_rate=6; } >>$U'
     begin_command
-    { printf %s "${line%]}"; printf ]; } >>$U
+    { printf %s "${line%]}"; printf ']'; } >>$U
     until_says '*has no newline*' reasons .
-    { printf %s "${line%]}"; printf ]; } >$U
+    { printf %s "${line%]}"; printf ']'; } >$U
     is "$(<"$H/$U")" "$before"
     printf %s "${line/2]/2-alone]}" >>$U
     is_password 512 4096 hunter2-alone
