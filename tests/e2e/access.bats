@@ -160,7 +160,7 @@ passwords() {
     add $F 'Allow Read * User:a'
     add "$H/$F" 'Allow Read * User:other'
     add $F 'Allow Read * User:b'
-    sh .state/undo
+    run -1 sh .state/undo
     is "$(field "$H/$F" '[.acls[].principal]')" User:a,User:other
     add $F "Deny Read * User:it's"
     eval "$(sed -n '$s/.*what undoes it: //p' <(grep 'what undoes it' .state/events))"
