@@ -48,7 +48,7 @@ static bool refuse_marker_removal(const struct admin *a, const char *path, struc
     const char *topic = marked_topic(path);
     if (!a->guard || !topic || !lookup_topic_exists(a->mirror, topic) || !controller_may_have_seen(a->mirror, path))
         return false;
-    g_autofree char *name = text_shell_word(topic);
+    g_autofree char *name = name_shell_word(topic);
     plan_refuse(plan, EBUSY,
             "the deletion would continue without its marker (-o noguard removes it anyway). To see what it waits for: "
             "cat .state/topics/%s/deletion",
@@ -58,8 +58,7 @@ static bool refuse_marker_removal(const struct admin *a, const char *path, struc
 
 static char *fill_in_name(const char *text, const char *path)
 {
-    char buf[NAME_MAX_BYTES + 1];
-    g_autofree char *name = path_component(path, 2), *word = text_shell_word(name_encode(name ? name : "", buf));
+    g_autofree char *name = path_component(path, 2), *word = name_shell_word(name ? name : "");
     g_auto(GStrv) pieces = g_strsplit(text, "{}", -1);
     return g_strjoinv(word, pieces);
 }

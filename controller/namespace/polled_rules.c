@@ -8,6 +8,7 @@
 #include "controller/namespace/paths.h"
 #include "controller/namespace/topic_actions.h"
 #include "fs/base/text.h"
+#include "fs/tree/file_name.h"
 #include "fs/tree/path.h"
 
 static bool is_empty(struct mirror *m, const char *path)
@@ -19,7 +20,7 @@ static bool is_empty(struct mirror *m, const char *path)
 
 static void refuse_with_advice(const struct admin *a, const char *path, struct plan *plan)
 {
-    g_autofree char *name = path_component(path, 2), *word = text_shell_word(name ? name : "NAME");
+    g_autofree char *name = path_component(path, 2), *word = name_shell_word(name ? name : "NAME");
     enum admin_area area = path_row_of(path)->area;
     if (write_removes_topic(a, path))
         plan_refuse(plan, EPERM, "removing its files does not delete a topic. " DELETE_TOPIC_ADVICE "%s", word);

@@ -4,6 +4,7 @@
 #include "controller/admin/topics/topics.h"
 #include "controller/kafka/lookup.h"
 #include "fs/base/text.h"
+#include "fs/tree/file_name.h"
 
 /* Returns the targets (struct reassignment_entry) of the saved moves that remove a replica. `present` may be NULL. */
 static GArray *find_targets(
@@ -30,7 +31,7 @@ static char *fix_command(const struct admin *a, const GArray *targets, bool stay
         return g_strdup("rm controller");
     if (targets->len > REVIEW_MAX_PARTITIONS && !stays_moving) {
         const struct reassignment_entry *first = &g_array_index(targets, struct reassignment_entry, 0);
-        g_autofree char *word = text_shell_word(first->topic);
+        g_autofree char *word = name_shell_word(first->topic);
         return g_strdup_printf("cp .state/plans/replicas/%s/%u admin/reassign_partitions", word, first->replicas->n);
     }
     g_autoptr(Bytes) json = reassignment_encode(targets, NULL);

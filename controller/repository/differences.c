@@ -171,7 +171,7 @@ static char *advise_on_stray_topic(const struct definition *topic)
     const char *name = path_name(topic->path);
     if (topic->topic_id && topic->topic_id[0])
         g_string_append_printf(text, "with the entry \"%s\":{\"delete\":\"%s\"} or ", name, topic->topic_id);
-    g_autofree char *file = name_encode_path(name);
+    g_autofree char *file = name_shell_word(name);
     g_string_append_printf(text, "in a mount with `mkdir admin/delete_topics/%s`", file);
     return g_string_free(text, FALSE);
 }
@@ -193,7 +193,7 @@ static void add_differences(const struct cluster_identity *cluster, struct diffe
         return;
     }
     if (!deletes && d.old && d.old->counts.other_factor != 0) {
-        g_autofree char *file = name_encode_path(path_name(d.subject->path));
+        g_autofree char *file = name_shell_word(path_name(d.subject->path));
         add_manual(all, d.old,
                 g_strdup_printf("its partitions have the replication factors %d and %d. To give them all N, run `cp "
                                 ".state/plans/replicas/%s/N admin/reassign_partitions` in a mount",

@@ -3,6 +3,7 @@
 #include <glib.h>
 #include <stdio.h>
 #include <string.h>
+#include "fs/base/text.h"
 
 #define MARK "%~"
 enum { KEPT_MAX = 200, KEPT_MIN = KEPT_MAX - 3, HASH_DIGITS = 32, TAIL = sizeof MARK - 1 + HASH_DIGITS };
@@ -63,6 +64,12 @@ char *name_encode_path(const char *path)
     for (char **name = names; *name; name++)
         g_string_append_printf(out, "%s%s", name == names ? "" : "/", name_encode(*name, buf));
     return g_string_free(out, FALSE);
+}
+
+char *name_shell_word(const char *path)
+{
+    g_autofree char *file = name_encode_path(path);
+    return text_shell_word(file);
 }
 
 const char *name_decode(const char *name, char buf[NAME_MAX_BYTES + 1])

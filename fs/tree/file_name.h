@@ -15,6 +15,8 @@
 const char *name_encode(const char *name, char buf[NAME_MAX_BYTES + 1]);
 /* The same for each component of a path. Newly allocated. */
 char *name_encode_path(const char *path);
+/* Returns name_encode_path() as one word of a shell command. The caller frees it. */
+char *name_shell_word(const char *path);
 /* The znode that a file name means: `name` itself, or written into `buf`. NULL for `.data` and `.state`, which mean
  * none, and for a shortened name, which mirror_full_name() knows. `name` has at most NAME_MAX_BYTES. Says nothing about
  * ZooKeeper's rules (path_valid_name). */

@@ -142,7 +142,7 @@ static bool append_lines(GString *out, const char *sign, const GArray *acls)
 static char *line_command(const char *path, const GArray *from, const GArray *to)
 {
     g_autoptr(GString) lines = g_string_new(NULL);
-    g_autofree char *file = name_encode_path(path + 1), *word = text_shell_word(file);
+    g_autofree char *word = name_shell_word(path + 1);
     g_autoptr(GArray) added = difference(to, from, ACL_DENY), removed = difference(from, to, ACL_ALLOW);
     bool possible = append_lines(lines, "", added) && append_lines(lines, "-", removed);
     return possible ? g_strdup_printf("printf '%%s\\n'%s >> %s", lines->str, word) : NULL;
@@ -245,7 +245,7 @@ static void warn_of_reverts(const struct admin *a, const struct acl_update *u, s
     g_autoptr(GHashTable) before = last_reads_acl_pairs(u->listed), after = last_reads_acl_pairs(u->after);
     const struct file_write write = {u->path, before, after, removes_file(u)};
     g_autoptr(GArray) reverts = last_reads_find_reverts(a->last_reads, &write);
-    g_autofree char *name = name_encode_path(u->path + 1), *file = text_shell_word(name);
+    g_autofree char *file = name_shell_word(u->path + 1);
     for (guint i = 0; i < reverts->len; i++) {
         const struct revert *r = &g_array_index(reverts, struct revert, i);
         g_autofree char *line = g_strconcat(r->value ? "" : "-", r->key, NULL), *word = text_shell_word(line);

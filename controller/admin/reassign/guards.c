@@ -4,6 +4,7 @@
 #include "controller/kafka/json.h"
 #include "controller/readers/settings.h"
 #include "fs/base/text.h"
+#include "fs/tree/file_name.h"
 
 #define LAST_IN_SYNC "%s-%d: this could delete the last in-sync replica"
 #define EMPTY_LEADER "%s-%d is offline, and an unclean election could make broker %d its leader without any messages"
@@ -86,7 +87,7 @@ static void guard_move(const struct admin *a, struct batch *b, const struct move
     int32_t empty = find_empty_leader(a, b, m, lookup_is_offline(a->mirror, m->topic, m->partition));
     if (empty < 0)
         return;
-    g_autofree char *word = text_shell_word(m->topic);
+    g_autofree char *word = name_shell_word(m->topic);
     plan_refuse(plan, EBUSY,
             EMPTY_LEADER ". Start its brokers, or mount with -o noguard to give the messages up. To let the move "
                          "wait: echo " UNCLEAN "=false >> config/topics/%s",

@@ -10,6 +10,7 @@
 #include "controller/readers/settings.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
+#include "fs/tree/file_name.h"
 
 int admin_default_replication_factor(const struct admin *a, int64_t *ret, char **ret_why)
 {
@@ -108,7 +109,7 @@ char *topic_why_leaderless(const struct admin *a, const struct create_topic *op)
     g_autoptr(GString) wanted = g_string_new(NULL), present = g_string_new(NULL);
     json_append_ids(wanted, p->replicas);
     json_append_ids(present, running);
-    g_autofree char *word = text_shell_word(op->name);
+    g_autofree char *word = name_shell_word(op->name);
     return g_strdup_printf("partition %d would have no leader, because none of its brokers %s is registered and "
                            "running. Start one, or assign the running brokers %s, or let the cluster choose: "
                            "echo '{\"partitions\":%u,\"replication_factor\":%u}' > brokers/topics/%s%s",

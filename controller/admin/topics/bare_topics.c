@@ -5,6 +5,7 @@
 #include "fs/base/sleeper.h"
 #include "fs/base/text.h"
 #include "fs/base/worker.h"
+#include "fs/tree/file_name.h"
 #include "fs/tree/path.h"
 
 #define TOPICS "/brokers/topics"
@@ -31,7 +32,7 @@ static void warn_if_bare(const struct bare_topics *b, const char *name)
 {
     if (!lookup_topic_is_bare(b->mirror, name) || lookup_topic_is_marked(b->mirror, name))
         return;
-    g_autofree char *path = path_join(TOPICS, name), *word = text_shell_word(name);
+    g_autofree char *path = path_join(TOPICS, name), *word = name_shell_word(name);
     const char *state = b->kind.polled ? "nothing was created in the cluster, because a topic needs a partition: this "
                                          "directory exists only in the mount"
                                        : "this directory is not a topic yet, because a topic needs a partition. Its "

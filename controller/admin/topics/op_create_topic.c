@@ -15,6 +15,7 @@
 #include "controller/kafka/znode_edits.h"
 #include "controller/readers/settings.h"
 #include "fs/base/text.h"
+#include "fs/tree/file_name.h"
 #include "fs/tree/path.h"
 
 bool topic_refuse_size(const struct bytes *assignment, struct plan *plan)
@@ -154,7 +155,8 @@ static void review(const struct admin *a, void *state, struct plan *plan)
 static void undo(const struct admin *a, void *state, struct plan *plan)
 {
     const struct creation *c = state;
-    g_autofree char *command = g_strconcat("mkdir admin/delete_topics/", c->op->name, NULL);
+    g_autofree char *word = name_shell_word(c->op->name),
+                    *command = g_strconcat("mkdir admin/delete_topics/", word, NULL);
     g_autoptr(TopicAssignment) t = NULL;
     int partitions = topic_assignment_decode(c->op->assignment, &t, NULL) ? (int)t->partitions->len : c->op->partitions;
     record_detail(plan, "new topic with %d partition%s", partitions, partitions == 1 ? "" : "s");

@@ -4,6 +4,7 @@
 #include "controller/admin/topics/partition_limits.h"
 #include "controller/admin/topics/topic_batch.h"
 #include "controller/admin/undo.h"
+#include "fs/tree/file_name.h"
 
 struct batch {
     struct creation *topics;
@@ -97,9 +98,11 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
     const struct batch *b = state;
     GHashTable *done = plan->record->done;
     g_autoptr(GString) command = g_string_new("mkdir");
-    for (size_t i = 0; i < b->n; i++)
+    for (size_t i = 0; i < b->n; i++) {
+        g_autofree char *word = name_shell_word(b->topics[i].op->name);
         if (g_hash_table_size(done) == 0 || g_hash_table_contains(done, b->topics[i].op->name))
-            g_string_append_printf(command, " admin/delete_topics/%s", b->topics[i].op->name);
+            g_string_append_printf(command, " admin/delete_topics/%s", word);
+    }
     undo_comment(plan, command->str, "it would delete topics");
 }
 

@@ -8,6 +8,7 @@
 #include "controller/readers/topic_definition.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
+#include "fs/tree/file_name.h"
 #include "fs/tree/path.h"
 
 struct comparison {
@@ -128,13 +129,14 @@ static void compare_counts(struct comparison *c, const struct create_topic *want
     }
     if (wanted->replication_factor == 0 || topic_counts_have_factor(&now, wanted->replication_factor))
         return;
+    g_autofree char *word = name_shell_word(topic);
     if (now.replication_factor == 0)
         add_refused_part(c, topic, EOPNOTSUPP, "its replication factor is unknown. Leave the field out");
     else
         add_refused_part(c, topic, EINVAL,
                 "its replication factor is %d, not %d, and this file moves no replica. Correct the field, or first run "
                 "`cp .state/plans/replicas/%s/%d admin/reassign_partitions`",
-                now.replication_factor, wanted->replication_factor, topic, wanted->replication_factor);
+                now.replication_factor, wanted->replication_factor, word, wanted->replication_factor);
 }
 
 /* Keeps the old value of a throttled-replicas key, and the old spelling of a value whose meaning does not change. */
