@@ -151,7 +151,7 @@ static bool name_has_space(struct look *l)
 
 #define DELETE_IT                                                                                                      \
     "# a topic cannot be renamed. If its messages are not needed, delete it while all brokers are running\n"           \
-    "# in a mount with -o raw: mkdir admin/delete_topics/{name}\n"
+    "# in a mount with -o raw: mkdir admin/delete_topics/{entry}\n"
 
 static const struct rule names[] = {
         {"topic-name-too-long", CHECK_ERROR, COST_BROKERS, name_is_too_long,
@@ -450,7 +450,7 @@ static const struct rule replicas[] = {
                 .cures = {"# the brokers that have its log are its replicas. On each broker: ls -d "
                           "LOG_DIR/{name}-{partition}\n"
                           "# if no broker has it, and the other partitions are not needed either: "
-                          "mkdir admin/delete_topics/{name}\n"}},
+                          "mkdir admin/delete_topics/{entry}\n"}},
         {"topic-replicas-repeated", CHECK_KRAFT, COST_HEADLESS, repeats_replicas,
                 "partition {partition} lists a replica twice; " KEEPS_RESIGNING, WRITE_RAW,
                 INHERITED("partition {partition} lists a replica twice")},

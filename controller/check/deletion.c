@@ -209,7 +209,7 @@ static const struct rule unmarked[] = {
         {"delete-unmarked", CHECK_ERROR, COST_DATA, is_unknown_to_brokers,
                 "the topic is being deleted without a marker; that goes on until the next controller election, and a "
                 "broker that returns before it deletes its replicas",
-                .cures = {"# to finish the deletion instead: mkdir admin/delete_topics/{name}\n" RESCUE
+                .cures = {"# to finish the deletion instead: mkdir admin/delete_topics/{entry}\n" RESCUE
                           "# " OFFSETS_ARE_GONE "\n"}},
         {"state-isr-emptied", CHECK_ERROR, COST_DATA, waits_for_emptied_replica,
                 "the next leader of a partition could be a replica without its messages; the other replicas would "

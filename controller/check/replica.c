@@ -196,7 +196,7 @@ static const struct rule gone[] = {
                 .cures = {"# the messages return with these brokers\n"
                           "# only if their disks are permanently lost, so is the partition. This deletes the whole "
                           "topic:\n"
-                          "# mkdir admin/delete_topics/{name}\n"},
+                          "# mkdir admin/delete_topics/{entry}\n"},
                 .admin_api = true,
                 .kraft = {CHECK_ERROR,
                         "partition {partition} is offline until one of its last in-sync replicas returns; the topic "
@@ -287,7 +287,7 @@ static const struct rule deletions[] = {
                 "partition {partition} is partly deleted, but still being reassigned; " ELECTION_LOOP,
                 .cures = {"# remove the move from the assignment, in a mount with -o raw:\n"
                           "# sed -i -E 's/(\"(adding|removing)_replicas\" *: *)[{][^}]*/\\1{/g' "
-                          "brokers/topics/{name}/.data\n"}},
+                          "brokers/topics/{entry}/.data\n"}},
         {"delete-stuck", CHECK_NOTE, COST_NOTHING, waits_for_gone, "the deletion waits for " GONE,
                 .cures = {ONLY_IF_LOST CANCEL_AND_DELETE,
                         "# only if one is permanently lost, start a broker with its id and empty log dirs\n"

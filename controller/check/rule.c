@@ -147,6 +147,7 @@ static void give_file(struct look *l)
     fact(l, "file", "%s%s", file, directory ? "/.data" : "");
     phrase(l, "rm", children && children->len == 0 ? "rmdir" : directory ? "rm -r" : "rm");
     fact(l, "name", "%s", path_name(l->path));
+    fact(l, "entry", "%s", path_name(file));
 }
 
 static char *choose_cure(const struct look *l, const char *const *cures)

@@ -83,7 +83,7 @@ static bool will_be_held(struct look *l)
 static const struct rule deletions[] = {
         {"delete-held", CHECK_NOTE, COST_CONTROLLER, is_given_up,
                 "the controller does not go on with the deletion; the next controller tries again",
-                .cures = {"# .state/topics/{name}/deletion may name a cause that must be removed first\n" THEN_ELECT}},
+                .cures = {"# .state/topics/{entry}/deletion may name a cause that must be removed first\n" THEN_ELECT}},
 };
 
 static const struct rule names[] = {
