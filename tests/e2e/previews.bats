@@ -178,6 +178,7 @@ foretold_everywhere() {
     rm ".state/held/$ID"
     held '*would warn: a broker has one rate, * the throttled moves that this mount did not start: t-0*' \
         'echo 6M >.state/admin/throttle'
+    rm ".state/held/$ID"
     foretold 'plan t 0 1,9 >admin/reassign_partitions'
     plan t 0 1,9 >admin/reassign_partitions
     held '*; ends the running move of t-0*' 'plan t 0 1,2 >admin/reassign_partitions'

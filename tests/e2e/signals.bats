@@ -1,6 +1,5 @@
 # Callers whose requests wait for a silent broker. H is a hosted cluster behind the proxy whose faults are in P.
 # shellcheck disable=SC2016 # The variables are Perl's.
-# bats file_tags=kernel
 load ../lib/mount
 load ../lib/proxy
 
@@ -57,6 +56,7 @@ queue() {
 }
 append() { echo "open F, '>>', 'config/topics/$1' or die \$!; syswrite F, qq(flush.ms=7).chr 10 or die \$!"; }
 
+# bats test_tags=kernel
 @test "a read and a lookup end at a fatal signal that follows SIGCHLD" {
     for signal in KILL TERM; do
         hold ListOffsets
@@ -76,6 +76,7 @@ append() { echo "open F, '>>', 'config/topics/$1' or die \$!; syswrite F, qq(flu
 }
 
 # A lookup that waits for the directory's lock would not reach the daemon, and could not be killed.
+# bats test_tags=kernel
 @test "a waiting lookup blocks no lookup of another name" {
     hold DescribeGroups ListGroups
     call '-d ".state/groups/g" or die'

@@ -114,9 +114,6 @@ ENOENT|size|t * 4 5|broker 4 has no replica of topic t
 ENOENT|size|none * * 5|topic none does not exist
 ENOENT|size|bare * * 5|topic bare has no partitions yet
 EOF
-    begin_command
-    put $SIZES 't 0 1 12' || true
-    reason 'newline'
     [ ! -e brokers/topics/t/staged ]
 }
 

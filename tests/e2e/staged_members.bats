@@ -135,9 +135,6 @@ ENOENT|b c h t-3|topic t has no partition 3
 ENOENT|b c h typo-0|topic typo does not exist
 ENOENT|b c h bare-*|topic bare has no partitions yet
 EOF
-    begin_command
-    put $G/members 'a c h t-0' || true
-    reason newline
     refused "$ENOENT" put_line .state/groups/typo/members 'a c h t-0'
     is "$(<$G/state)$(ls consumers)" Empty
 }

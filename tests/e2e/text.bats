@@ -161,7 +161,7 @@ append() {
 brokers/1|$ext.ssl.keystore.location=a.p12,$ext.ssl.keystore.pasword=sesame|another setting follows a comma
 brokers/1|$ext.ssl.keystore.location=a.p12 $ext.ssl.keystore.password=sesame|another setting follows a blank
 brokers/1|$ext.ssl.keystore.location=a.p12; $ext.ssl.keystore.password=sesame|another setting follows a semicolon
-brokers/1|$ext.ssl.keystore.location=a.p12 sensitive=false synonyms={}|another setting follows a blank
+brokers/1|$ext.ssl.keystore.location=a.p12 sensitive=false synonyms={}|the output of kafka-configs.sh --describe
 brokers/1|$ext.ssl.keystore.password=[sesame]|would drop the [brackets]
 brokers/1|$ext.plain.sasl.jaas.config=Module required \\|a backslash does not continue
 brokers/1|my.plugin.list=[a,b]|would drop the [brackets]

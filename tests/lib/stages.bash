@@ -20,8 +20,8 @@ DEFAULT_SPEED=any
 SLOWEST_FILES=(pipeline bootstrap recovery cat ask big clone_offsets ensemble config_age stored_data repository_changes)
 # These end-to-end tests also run with sanitizers; those with the tag `slow` do so only in the extended stage.
 ASAN_E2E=(config_age staged staged_bootstrap groups_bootstrap addresses replication bootstrap confirm confirm_bootstrap kraft_outage ensemble remote undo drain access brokers create delete delete_waits disks files values writing state raw mount dump saved bare_topics status wait wait_limits)
-TSAN_E2E=(ask config_age staged_bootstrap groups_bootstrap max_moves addresses throttle confirm ensemble remote undo brokers events create delete writing bare_topics leftovers reasons wait wait_limits)
-ASAN_E2E+=(first_reads acl_effects spellings ask max_moves clone_offsets throttle_shared detours guard_tools leftovers reasons run topics_file repository_files repository_changes repository_base repository_deletions mounted hidden_faults)
+TSAN_E2E=(signals ask config_age staged_bootstrap groups_bootstrap max_moves addresses throttle confirm ensemble remote undo brokers events create delete writing bare_topics leftovers reasons wait wait_limits)
+ASAN_E2E+=(signals fields first_reads acl_effects spellings ask max_moves clone_offsets throttle_shared detours guard_tools leftovers reasons run topics_file repository_files repository_changes repository_base repository_deletions mounted hidden_faults)
 ASAN_E2E+=(wait_strict lost_writes no_effect saved_requests)
 TSAN_E2E+=(first_reads bootstrap throttle_shared run detours repository_changes hidden_faults lost_writes parallel_writers)
 
