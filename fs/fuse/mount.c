@@ -387,7 +387,9 @@ static int handle_init(struct mount *m, const struct fuse_buf *request)
     } reply = {0};
     int fd = fuse_session_fd(m->session), fds[2];
     int device = fcntl(fd, F_DUPFD_CLOEXEC, 0);
-    if (device < 0 || pipe2(fds, O_CLOEXEC) < 0 || dup3(fds[1], fd, O_CLOEXEC) < 0)
+    /* ThreadSanitizer does not follow fcntl(). Without the first dup3(), it would forget that a reply on `fd` comes
+     * before the caller's next request. */
+    if (device < 0 || dup3(fd, device, O_CLOEXEC) < 0 || pipe2(fds, O_CLOEXEC) < 0 || dup3(fds[1], fd, O_CLOEXEC) < 0)
         return -errno;
     fuse_session_process_buf(m->session, request);
     dup3(device, fd, O_CLOEXEC);
