@@ -178,7 +178,7 @@ static char *advise_on_stray_topic(const struct definition *topic)
 
 static void add_differences(const struct cluster_identity *cluster, struct difference d, GPtrArray *all)
 {
-    if (!d.wanted && d.subject->type == DEFINES_TOPIC) {
+    if (d.subject->type == DEFINES_TOPIC && !d.wanted) {
         add_manual(all, d.old, advise_on_stray_topic(d.old));
         return;
     }
