@@ -128,7 +128,7 @@ def a_password_line_replaces_the_password(c):
     logs_in_with(c, 'dora@corp', old, wrong)
     c.refused(f"echo 'SCRAM-SHA-256=[password={old}]' >> config/topics/cloned", 'EINVAL', 'looks like a password')
     equal(c.attempt(f'grep -rl hunter2 .state/errors .state/events .state/undo {file} "{c.dir}/kafkafs.log"'), (1, ''))
-    c.sh(f"printf 'SCRAM-SHA-%s=\\n' 256 512 >> {file}")
+    c.sh(f"printf -- '-SCRAM-SHA-%s\\n' 256 512 >> {file}")
     c.shows('scram dora@corp', 'none')
 
 

@@ -59,11 +59,11 @@ def a_cancel_removes_the_throttle_of_the_tool_of_kafka(c):
 
 @story_on('zk')
 def a_rate_stays_for_a_move_that_the_file_does_not_list(c):
-    with slow_topics(c, 'listed_move', 'unlisted_move'):
-        start_in_earlier_mount(c, 'listed_move')
+    with slow_topics(c, 'named_move', 'unlisted_move'):
+        start_in_earlier_mount(c, 'named_move')
         start_with_tool(c, 'unlisted_move')
         eventually(lambda: find('unlisted_move', c.read('.state/tables/moves')))
-        cancel(c, 'listed_move')
+        cancel(c, 'named_move')
         is_throttled(c, 'unlisted_move', 1000)
         c.ask('cancel-moves')
         has_rates(c, None)

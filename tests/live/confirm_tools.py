@@ -82,8 +82,12 @@ def no_tool_changes_anything(row):
     assert not failures, '\n'.join(failures)
     for tool in row.guarded:
         c.refused(WRITERS[tool].format(row.file), 'EPERM')
-    for command in WRITERS.values() if row.appends else ():  # each keeps the key, or is refused
+    # A replacement with the line that an unset variable gives keeps the key, or is refused.
+    text = (c.dir / 'new').read_text()
+    (c.dir / 'new').write_text(re.sub(r'^-(\S+)$', r'\1=', text))
+    for command in WRITERS.values() if row.appends else ():
         c.attempt(command.format(row.file))
+    (c.dir / 'new').write_text(text)
     equal(held_ids(c), [])
     c.catch_up()
     shows(row, row.old)

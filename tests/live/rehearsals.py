@@ -68,7 +68,7 @@ def count_lost(line):
 def restore(mount, file, line, before):
     """Removes what the line has added, and writes the old text back."""
     if file.startswith('config/'):
-        text = 'retention.ms=-1' if line.startswith('retention.ms') else line.split('=')[0] + '='
+        text = 'retention.ms=-1' if line.startswith('retention.ms') else '-' + line.split('=')[0]
     else:
         text = f'{line.split()[0]} * none\n{before}'
     (mount.dir / 'text').write_text(text + '\n')
