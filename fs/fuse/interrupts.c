@@ -11,7 +11,7 @@ enum { REPEAT_MS = 50, GRACE_MS = 1000 };
 static void send_error(const struct mount *m, uint64_t unique, int err)
 {
     const struct fuse_out_header reply = {.len = sizeof reply, .error = -err, .unique = unique};
-    (void)!write(fuse_session_fd(m->session), &reply, sizeof reply);
+    (void)TEMP_FAILURE_RETRY(write(fuse_session_fd(m->session), &reply, sizeof reply));
 }
 
 void interrupt_received(struct mount *m, const struct fuse_in_header *header)

@@ -392,15 +392,18 @@ static int handle_init(struct mount *m, const struct fuse_buf *request)
     if (device < 0 || dup3(fd, device, O_CLOEXEC) < 0 || pipe2(fds, O_CLOEXEC) < 0 || dup3(fds[1], fd, O_CLOEXEC) < 0)
         return -errno;
     fuse_session_process_buf(m->session, request);
-    dup3(device, fd, O_CLOEXEC);
+    if (TEMP_FAILURE_RETRY(dup3(device, fd, O_CLOEXEC)) < 0)
+        return -errno;
     close(device);
     close(fds[1]);
-    ssize_t len = read(fds[0], &reply, sizeof reply);
+    ssize_t len = TEMP_FAILURE_RETRY(read(fds[0], &reply, sizeof reply));
     close(fds[0]);
+    if (len < (ssize_t)sizeof reply.header)
+        return -EIO;
     reply.init.flags |= offer->flags & FUSE_PARALLEL_DIROPS;
     atomic_store(&m->serving, reply.header.error == 0);
-    (void)!write(fd, &reply, (size_t)MAX(len, 0)); /* If the connection has ended, the next read tells. */
-    return 0;
+    /* ENOENT means that the mount has already ended, which the next read tells too. */
+    return TEMP_FAILURE_RETRY(write(fd, &reply, (size_t)len)) < 0 && errno != ENOENT ? -errno : 0;
 }
 
 /* This is fuse_session_loop(), except that it notes for whom each request is handled. */
