@@ -14,7 +14,6 @@ happened; or none, and then everything: at once, or where a log dir or a broker 
 An errno whose reason says that the change stays stored counts as none.
 The daemon lives and ends with status 0. A call that was only interrupted, or wrote half, is no failure at all.
 
-STRIDE (1): only every so many calls, from one that SEED chooses.
 JOBS (2): clusters at once. LONG=1: recovery from the first and the last call of every name, not only from the middle call.
 """
 import errno
@@ -178,14 +177,13 @@ class Campaign:
 
     def run(self):
         """Returns (number of points, faults)."""
-        stride = int(os.environ.get('STRIDE', '1'))
-        faults, n, missed, points = [], -(int(os.environ.get('SEED', '0')) % stride), 0, 0
+        faults, n, missed, points = [], 0, 0, 0
         # threads may meet in another order: a call that was not there once may come after all
         while missed < 2 and n < LIMIT:
-            reached, point = self.round(n + stride + missed)
+            reached, point = self.round(n + 1 + missed)
             faults += self.judge(point)
             if reached:
-                n, missed, points = n + stride + missed, 0, points + 1
+                n, missed, points = n + 1 + missed, 0, points + 1
             else:
                 missed += 1
         if self.pending:
