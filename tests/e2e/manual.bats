@@ -119,6 +119,28 @@ kafkafs_lag_unknown 3'
     is "$(jq -c .config "$M"/config/topics/{orders,payments} | uniq)" '{"compression.type":"zstd"}'
 }
 
+@test "writing.md: a script's dry run lists all its changes, and its real run stops at a failure or an unset variable" {
+    script_line() { HOME=$W/user XDG_STATE_HOME=$W/state PATH=${KAFKAFS%/*}:$PATH bash -c \
+        "$(grep "^kafkafs -o $1 .*retire-topics" "$DOCS/guide/writing.md" | sed "s|kafka://broker:9092|$LIVE|")" </dev/null; }
+    retire() { printf 'mkdir admin/delete_topics/%s\n' "$@" >bin/retire-topics; }
+    start_live_cluster
+    topic clicks '{"0":[1]}'
+    mkdir bin
+    retire orders clicks
+    run -1 script_line confirm=all
+    is "$(grep -c 'held and not applied' <<<"$output")" 2
+    # shellcheck disable=SC2016 # The script's shell expands it.
+    for first in typo 'orders$UNSET'; do
+        retire "$first" clicks
+        run ! script_line write
+    done
+    is "$(cd "$M/brokers/topics" && echo *)" 'clicks orders'
+    retire orders clicks
+    script_line write
+    settle
+    is "$(ls "$M/brokers/topics")" ''
+}
+
 @test "confirm.md: two lines are held as one write" {
     start_kafkafs -o guard
     topic orders '{"0":[1]}'

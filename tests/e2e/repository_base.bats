@@ -105,3 +105,14 @@ drifted() { kinds <(grep '^[^:]*: drift: ' changes | sort -k3); }
     grep -oP '`\K[^`]+(?=`)' changes | (cd "$H" && sh -eu)
     is "$(ls -A "$H/brokers/topics")" orders
 }
+
+@test "so do the commands in a refusal and in an undo script" {
+    live() { "$KAFKAFS" -o write --run "$C" -- sh -euc "$1"; }
+    advised() { grep -om1 'mkdir admin/delete_topics/\S*' <<<"$1" | (cd "$H" && sh -eu); }
+    # shellcheck disable=SC2016 # The inner shell expands it.
+    run -0 live 'for name in %2Edata %2Estate; do echo "{\"partitions\":1}" >brokers/topics/$name; done; cat .state/undo'
+    advised "$output"
+    run -1 live 'rm brokers/topics/%2Edata/.data'
+    advised "$output"
+    is "$(ls -A "$H/brokers/topics")" orders
+}
