@@ -3,7 +3,7 @@ import shlex
 
 import jvm
 from replacements import REPLACE
-from slow_moves import PROMPT_CONFIGS, has_no_lists, has_rates, is_throttled, slow_topics
+from slow_moves import PROMPT_CONFIGS, has_arrived, has_no_lists, has_rates, is_throttled, slow_topics
 from story import PLAN, equal, eventually, find, story_on, write_plan
 from throttles import THROTTLE
 
@@ -43,7 +43,14 @@ def only_rm_cancels_the_move_of_an_earlier_mount_and_its_rate_goes_to_the_undo_s
         cancel(c, 'unreplaced')
         has_rates(c, None)
         equal(c.ask('moves'), 'none')
-        find(r'(?m)^reassign 1000 ', c.read('.state/undo'))
+        c.sh('cat .state/undo > "$W/undo"; { dash "$W/undo"; echo "status $?"; } > "$W/undo.log" 2>&1 &')
+        eventually(lambda: find('waiting for a move', (c.dir / 'undo.log').read_text()))
+        is_throttled(c, 'unreplaced', 1000)
+        c.sh(f'echo 100M > {THROTTLE}')
+        equal(eventually(lambda: find(r'^status (\d+)', (c.dir / 'undo.log').read_text())), '0')
+        has_arrived(c, 'unreplaced')
+        c.settle()
+        has_rates(c, None)
 
 
 @story_on('kafka', PROMPT_CONFIGS)
