@@ -67,6 +67,9 @@ def a_recreated_topic_voids_each_held_write(c):
             c.shows(f'delete {topic}', 'none')
             c.shows(f'create {topic} 1,2 {config}', 'none')
             c.shows(f'isr {topic}', '1,2')
+            # In ZooKeeper mode, the last step of the deletion can remove the new topic's config. That step is over by now.
+            c.shows(f'set-config topics/{topic} {config}', 'none')
+            c.shows(f'config topics/{topic}', config)
             c.produce(topic)
             is_stale(c, held, f'since it was held: the id of topic {topic}')
         c.shows(f'replicas {topic}', '1,2')
