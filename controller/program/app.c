@@ -165,6 +165,7 @@ static int open_cluster(struct app *a, char **why)
             .settle = a->settle,
             .events = a->events,
             .errors = a->errors,
+            .requests = a->requests,
             .cluster_dir = a->source.cluster_dir,
             .broker_files = o->broker_files,
             .brokers = o->brokers,
@@ -244,6 +245,7 @@ int app_open(struct app *a, char **why)
     a->settle = settle_new();
     a->events = journal_new(EVENTS_BYTES);
     a->errors = journal_new(ERRORS_BYTES);
+    a->requests = journal_new(EVENTS_BYTES);
     a->label = app_label(a);
     open_notices(a);
     if (a->options->log >= LOG_ERRORS)
@@ -295,6 +297,7 @@ void app_close(struct app *a)
         mirror_free(a->mirror);
     journal_free(a->events);
     journal_free(a->errors);
+    journal_free(a->requests);
     notices_free(a->notices);
     g_free(a->label);
     g_free(a->ignored);

@@ -26,7 +26,7 @@ struct app {
     void *ctx;
 
     struct settle *settle;
-    struct journal *events, *errors;
+    struct journal *events, *errors, *requests;
     struct notices *notices; /* NULL with -o quiet */
     char *label;
     struct health_options health;

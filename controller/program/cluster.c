@@ -19,8 +19,9 @@ struct cluster {
     struct brokers_port brokers;
     struct readers *readers;
     struct policy *policy;
-    struct engine *engine; /* NULL, like `server`, unless brokers are hosted */
+    struct engine *engine; /* NULL, like `server` and `faults`, unless brokers are hosted */
     struct server *server;
+    struct faults *faults;
     struct live_brokers remote_brokers;
     pthread_mutex_t lock; /* protects the two flags below; held while threads are started */
     pthread_cond_t changed;
@@ -38,12 +39,15 @@ static const char *refuse_clients(const struct cluster_config *config)
 
 static void host_brokers(struct cluster *c, const struct cluster_config *config, struct known_brokers *known)
 {
+    c->faults = faults_new(server_requests());
     c->server = server_new(&(struct server_config){
             .store = config->store,
             .mirror = config->mirror,
             .settle = config->settle,
             .events = config->events,
             .errors = config->errors,
+            .requests = config->requests,
+            .faults = c->faults,
             .address = config->listen,
             .uid = config->uid,
             .warn = config->warn,
@@ -266,6 +270,7 @@ void cluster_free(struct cluster *c)
     readers_free(c->readers);
     engine_free(c->engine);
     server_free(c->server);
+    faults_free(c->faults);
     controller_thread_free(c->controller);
     full_logs_free(c->full_logs);
     pthread_cond_destroy(&c->changed);

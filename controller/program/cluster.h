@@ -17,6 +17,7 @@ struct cluster_config {
     struct mirror *mirror;
     struct settle *settle;
     struct journal *events, *errors;
+    struct journal *requests;       /* only needed with cluster_dir */
     const char *cluster_dir;        /* brokers from its *.properties; NULL: no engine and no server */
     GPtrArray *broker_files;        /* char*, -b; only with cluster_dir */
     int brokers;                    /* --brokers=N, 0: not given; writes server-N.properties where there is none */

@@ -99,6 +99,15 @@ static const struct api *find_api(int16_t key)
     return NULL;
 }
 
+GArray *server_requests(void)
+{
+    GArray *all = g_array_new(FALSE, FALSE, sizeof(struct served_request));
+    for (size_t i = 0; i < G_N_ELEMENTS(apis); i++)
+        g_array_append_vals(
+                all, &(struct served_request){unsupported_api_name(apis[i].request->number), true, true}, 1);
+    return all;
+}
+
 static bool is_about_groups(const struct api *api)
 {
     return api->handle == handle_offset_commit || api->handle == handle_offset_fetch ||

@@ -7,11 +7,15 @@
 #include "controller/wire/header.h"
 #include "controller/wire/messages.h"
 
+#define ANONYMOUS "User:ANONYMOUS"
+
 struct call {
     struct server *server;
     struct connection *connection; /* a reference */
     struct arena *memory;
     struct request_header header;
+    const char *principal; /* NULL until the client has logged in */
+    bool is_unchecked;     /* Its listener cannot tell who the client is, so no ACL applies. */
     const void *request;
     void *response; /* with its defaults at first */
     bool all_topics;

@@ -28,14 +28,15 @@ struct connection {
     struct network *network;
     unsigned refs; /* one of the network, until it is closed */
     int fd;        /* -1: closed */
-    int32_t broker;
-    char *listener, address[INET6_ADDRSTRLEN + 16], peer[INET6_ADDRSTRLEN + 16];
+    struct listener *listener;
+    char address[INET6_ADDRSTRLEN + 16], peer[INET6_ADDRSTRLEN + 16];
     int32_t peer_port;
     size_t oversized;
     GByteArray *in, *out;
     size_t sent;
     bool busy;     /* a request has been handed over */
     bool stepping; /* step() runs, and goes on after an answer */
+    uint32_t awaited_events;
 };
 
 struct posted {
@@ -66,25 +67,29 @@ bool network_ended(struct network *n)
     return ended;
 }
 
-static void listener_free(void *p)
+static void listener_clear(void *p)
 {
     struct listener *l = p;
     if (l->fd >= 0)
         close(l->fd);
     g_free(l->name);
-    g_free(l);
+}
+
+static void listener_free(void *p)
+{
+    g_atomic_rc_box_release_full(p, listener_clear);
 }
 
 /* ---- connections ---- */
 
 int32_t connection_broker(const struct connection *c)
 {
-    return c->broker;
+    return c->listener->broker;
 }
 
 const char *connection_listener(const struct connection *c)
 {
-    return c->listener;
+    return c->listener->name;
 }
 
 const char *connection_address(const struct connection *c)
@@ -108,6 +113,14 @@ bool connection_is_open(const struct connection *c)
     return c->fd >= 0;
 }
 
+bool connection_is_served(const struct connection *c)
+{
+    pthread_mutex_lock(&c->network->lock);
+    bool is_served = c->listener->fd >= 0 && !c->network->ended;
+    pthread_mutex_unlock(&c->network->lock);
+    return is_served;
+}
+
 struct connection *connection_ref(struct connection *c)
 {
     c->refs++;
@@ -121,7 +134,7 @@ void connection_unref(struct connection *c)
     c->network->alive--;
     g_byte_array_unref(c->in);
     g_byte_array_unref(c->out);
-    g_free(c->listener);
+    listener_free(c->listener);
     g_free(c);
 }
 
@@ -204,7 +217,8 @@ static void step(struct connection *c)
         /* While a request is in work nothing is read, but it is noticed if the client goes away. */
         struct epoll_event ev = {.data.ptr = c};
         ev.events = c->out->len > 0 ? EPOLLOUT : c->busy ? EPOLLRDHUP : EPOLLIN;
-        epoll_ctl(c->network->epoll_fd, EPOLL_CTL_MOD, c->fd, &ev);
+        if (ev.events != c->awaited_events && epoll_ctl(c->network->epoll_fd, EPOLL_CTL_MOD, c->fd, &ev) == 0)
+            c->awaited_events = ev.events;
     }
     connection_unref(c);
 }
@@ -271,8 +285,8 @@ static void on_listener(struct network *n, struct listener *l)
     int on = 1;
     setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
     struct connection *c = g_new0(struct connection, 1);
-    *c = (struct connection){.type = SOURCE_CONNECTION, .network = n, .refs = 1, .fd = fd, .broker = l->broker};
-    c->listener = g_strdup(l->name);
+    *c = (struct connection){.type = SOURCE_CONNECTION, .network = n, .refs = 1, .fd = fd};
+    c->listener = g_atomic_rc_box_acquire(l);
     c->in = g_byte_array_new();
     c->out = g_byte_array_new();
     g_ptr_array_add(n->connections, c);
@@ -295,7 +309,7 @@ static void close_connections(struct network *n, const GPtrArray *listeners)
         const struct listener *l = g_ptr_array_index(listeners, i);
         for (guint k = n->connections->len; k-- > 0;) {
             struct connection *c = g_ptr_array_index(n->connections, k);
-            if (c->broker == l->broker && strcmp(c->listener, l->name) == 0)
+            if (c->listener == l)
                 close_connection(c);
         }
     }
@@ -394,7 +408,7 @@ int network_listen(struct network *n, int32_t broker, const char *name, const ch
     int fd = open_socket(address, *port);
     if (fd < 0)
         return fd;
-    struct listener *l = g_new0(struct listener, 1);
+    struct listener *l = g_atomic_rc_box_new0(struct listener);
     *l = (struct listener){.type = SOURCE_LISTENER, .fd = fd, .broker = broker, .name = g_strdup(name)};
     struct epoll_event ev = {.events = EPOLLIN, .data.ptr = l};
     pthread_mutex_lock(&n->lock);

@@ -53,6 +53,8 @@ const char *connection_peer(const struct connection *c, int32_t *ret_port);
 /* The size that the current request announces, if that is above MAX_REQUEST; else 0. */
 size_t connection_oversized(const struct connection *c);
 bool connection_is_open(const struct connection *c);
+/* Returns whether its listener is still open, even if the client has gone. */
+bool connection_is_served(const struct connection *c);
 struct connection *connection_ref(struct connection *c);
 void connection_unref(struct connection *c);
 /* The answer to the request that was handed over, without its length; taken over. NULL: the connection is closed. */

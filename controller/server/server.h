@@ -17,6 +17,7 @@
  * back as a message.
  */
 #include "controller/admin/admin.h"
+#include "controller/faults/faults.h"
 #include "fs/base/journal.h"
 #include "fs/store/store.h"
 #include "fs/tree/mirror.h"
@@ -27,7 +28,8 @@ struct server_config {
     struct store *store;
     struct mirror *mirror;
     struct settle *settle;
-    struct journal *events, *errors;
+    struct journal *events, *errors, *requests;
+    struct faults *faults;
     const char *address;            /* an IP address, or "none" to open no port; NULL: 127.0.0.1 */
     uid_t uid;                      /* -o uid; see admission.h */
     void (*warn)(const char *what); /* also told when a listener does not get its port; may be NULL */
@@ -35,6 +37,8 @@ struct server_config {
     bool autocreate;                /* auto_creation.h */
 };
 
+/* Returns a struct served_request for each request that hosted brokers serve. */
+GArray *server_requests(void);
 struct server *server_new(const struct server_config *config);
 /* For the engine, whose brokers listen here. Any thread. */
 struct clients_port server_port(struct server *s);

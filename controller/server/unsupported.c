@@ -22,6 +22,11 @@ static const char *const api_names[N_API_KEYS] = {"Produce", "Fetch", "ListOffse
         "InitializeShareGroupState", "ReadShareGroupState", "WriteShareGroupState", "DeleteShareGroupState",
         "ReadShareGroupStateSummary"};
 
+const char *unsupported_api_name(int16_t key)
+{
+    return key >= 0 && key < N_API_KEYS ? api_names[key] : NULL;
+}
+
 /* A place for a new line in this row; NULL: the journal holds the same line, or too many. */
 static struct unsupported_line *find_place(struct unsupported_line *row, unsigned hash, uint64_t oldest_kept)
 {

@@ -1,0 +1,28 @@
+#pragma once
+/* The lines of `.state/faults` that are in force, and how often each has acted. Any thread. */
+#include "controller/faults/fault_line.h"
+#include "fs/base/settle.h"
+
+struct faults;
+
+/* Takes over `served`, which holds struct served_request. */
+struct faults *faults_new(GArray *served);
+void faults_free(struct faults *f);
+
+/* `changed` runs on the writer's thread after each change of the lines, while the writer holds `gen`. It must not
+ * block. Observers are added before there are threads. */
+void faults_observe(struct faults *f, void (*changed)(void *arg, gen_t gen), void *arg);
+
+/* A request, as the conditions see it. */
+struct fault_question {
+    const char *request, *client;
+    int32_t broker;
+    const GPtrArray *topics, *groups; /* Both hold char *, and either may be NULL. */
+};
+
+/* Takes no lock, so that a request without faults costs nothing. */
+bool faults_are_empty(struct faults *f);
+/* Counts the request, and returns a reference to the line that applies to it, or NULL. */
+FaultLine *faults_meet(struct faults *f, const struct fault_question *q);
+/* Returns whether the line has not been removed. A line that is used up is still there. */
+bool faults_have(struct faults *f, const FaultLine *line);
