@@ -53,6 +53,7 @@ struct admin {
     void *random_ctx;
     uint64_t (*memory_limit)(void);      /* fs/base/memory_limit.h; NULL unless brokers are hosted */
     struct journal *events, *errors;     /* `.state/events` and `.state/errors` */
+    struct faults *faults;               /* faults/faults.h; NULL unless brokers are hosted */
     struct undo_script *undo;            /* NULL without `as_live` */
     struct mover *mover;                 /* reassign/mover/mover.h; NULL only in tests */
     struct bare_topics *bare_topics;     /* topics/bare_topics.h; NULL only in tests */

@@ -33,5 +33,6 @@ FaultLine *fault_line_ref(FaultLine *line);
 void fault_line_unref(FaultLine *line);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(FaultLine, fault_line_unref)
 
-/* Returns whether one of a line's patterns matches the name. A NULL pattern matches every name. */
+/* Returns whether one of a line's patterns matches the name. A NULL pattern matches every name. An empty
+ * name counts as `-`, as it does in `.state/requests`. */
 bool fault_pattern_matches(const char *pattern, const char *name);

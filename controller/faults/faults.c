@@ -1,12 +1,19 @@
 #include "controller/faults/faults.h"
 
+#include <errno.h>
 #include <pthread.h>
 #include <stdatomic.h>
 #include <string.h>
+#include "controller/kafka/json.h"
+#include "fs/base/text.h"
+
+enum { MAX_LINES = 1000 };
+#define HITS "# hits "
 
 struct counted_line {
     FaultLine *line;
     uint64_t passed, hits;
+    bool removes, was_read; /* It was written with a leading `-`, or with its hits. */
 };
 
 struct observer {
@@ -26,13 +33,19 @@ static void counted_line_clear(void *item)
     fault_line_unref(((struct counted_line *)item)->line);
 }
 
+static GArray *lines_new(void)
+{
+    GArray *lines = g_array_new(FALSE, FALSE, sizeof(struct counted_line));
+    g_array_set_clear_func(lines, counted_line_clear);
+    return lines;
+}
+
 struct faults *faults_new(GArray *served)
 {
     struct faults *f = g_new0(struct faults, 1);
     f->served = served;
     f->observers = g_array_new(FALSE, FALSE, sizeof(struct observer));
-    f->lines = g_array_new(FALSE, FALSE, sizeof(struct counted_line));
-    g_array_set_clear_func(f->lines, counted_line_clear);
+    f->lines = lines_new();
     pthread_mutex_init(&f->lock, NULL);
     return f;
 }
@@ -105,4 +118,98 @@ bool faults_have(struct faults *f, const FaultLine *line)
         found |= g_array_index(f->lines, struct counted_line, i).line == line;
     pthread_mutex_unlock(&f->lock);
     return found;
+}
+
+/* ---- the file ---- */
+
+void faults_print(struct faults *f, GString *out)
+{
+    pthread_mutex_lock(&f->lock);
+    for (guint i = 0; i < f->lines->len; i++) {
+        const struct counted_line *c = &g_array_index(f->lines, struct counted_line, i);
+        g_string_append_printf(out, "%s " HITS "%" G_GUINT64_FORMAT "\n", c->line->text, c->hits);
+    }
+    pthread_mutex_unlock(&f->lock);
+}
+
+static bool parse_lines(
+        const struct faults *f, const char *text, const struct brokers_port *brokers, GArray *written, char **ret_why)
+{
+    g_autofree char *copy = g_strdup(text);
+    for (char *rest = copy, *line; (line = strsep(&rest, "\n"));) {
+        struct counted_line c = {.was_read = strstr(line, HITS) != NULL};
+        g_autofree char *why = NULL;
+        line[strcspn(line, "#")] = '\0';
+        if (!*g_strstrip(line) || strcmp(line, "none") == 0)
+            continue;
+        c.removes = *line == '-';
+        c.line = fault_line_parse(line + c.removes, f->served, &why);
+        if (!c.line)
+            return json_fail(ret_why, "\"%s\": %s", text_clip(line), why);
+        g_array_append_val(written, c);
+        if (written->len > MAX_LINES)
+            return json_fail(ret_why, "the file may have at most %d lines", MAX_LINES);
+        if (c.line->broker >= 0 && brokers->inspect(brokers->ctx, c.line->broker, NULL, NULL) == ENOENT)
+            return json_fail(ret_why, "\"%s\": the cluster has no broker %d", text_clip(line), c.line->broker);
+    }
+    return true;
+}
+
+/* Moves the first line with this text out of `lines`, and returns whether there was one. */
+static bool take_line(GArray *lines, const char *text, struct counted_line *ret)
+{
+    for (guint i = 0; i < lines->len; i++)
+        if (strcmp(g_array_index(lines, struct counted_line, i).line->text, text) == 0) {
+            *ret = g_array_index(lines, struct counted_line, i);
+            fault_line_ref(ret->line);
+            g_array_remove_index(lines, i);
+            return true;
+        }
+    return false;
+}
+
+/* A line that is among the `replaced` ones stays the same object, so the requests that it holds go on waiting. */
+static bool apply_line(const struct counted_line *written, GArray *lines, GArray *replaced, char **ret_why)
+{
+    struct counted_line c;
+    if (written->removes) {
+        if (!take_line(lines, written->line->text, &c))
+            return json_fail(ret_why, "there is no line \"%s\" to remove: use >> with a line that the file shows",
+                    text_clip(written->line->text));
+        fault_line_unref(c.line);
+        return true;
+    }
+    if (!take_line(replaced, written->line->text, &c))
+        c = (struct counted_line){.line = fault_line_ref(written->line)};
+    if (!written->was_read)
+        c.passed = c.hits = 0;
+    g_array_append_val(lines, c);
+    return lines->len <= MAX_LINES || json_fail(ret_why, "the file may have at most %d lines", MAX_LINES);
+}
+
+bool faults_write(struct faults *f, const char *text, bool replaces, const struct brokers_port *brokers, char **ret_why)
+{
+    g_autoptr(GArray) written = lines_new(), lines = lines_new(), replaced = lines_new();
+    bool is_good = parse_lines(f, text, brokers, written, ret_why);
+    pthread_mutex_lock(&f->lock);
+    g_array_append_vals(replaces ? replaced : lines, f->lines->data, f->lines->len);
+    for (guint i = 0; i < f->lines->len; i++)
+        fault_line_ref(g_array_index(f->lines, struct counted_line, i).line);
+    for (guint i = 0; is_good && i < written->len; i++)
+        is_good = apply_line(&g_array_index(written, struct counted_line, i), lines, replaced, ret_why);
+    if (is_good) {
+        g_array_unref(f->lines);
+        f->lines = g_steal_pointer(&lines);
+        atomic_store(&f->has_lines, f->lines->len > 0);
+    }
+    pthread_mutex_unlock(&f->lock);
+    return is_good;
+}
+
+void faults_announce(struct faults *f, gen_t gen)
+{
+    for (guint i = 0; i < f->observers->len; i++) {
+        const struct observer *o = &g_array_index(f->observers, struct observer, i);
+        o->changed(o->arg, gen);
+    }
 }

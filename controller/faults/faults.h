@@ -1,7 +1,7 @@
 #pragma once
 /* The lines of `.state/faults` that are in force, and how often each has acted. Any thread. */
 #include "controller/faults/fault_line.h"
-#include "fs/base/settle.h"
+#include "controller/kafka/ports.h"
 
 struct faults;
 
@@ -26,3 +26,11 @@ bool faults_are_empty(struct faults *f);
 FaultLine *faults_meet(struct faults *f, const struct fault_question *q);
 /* Returns whether the line has not been removed. A line that is used up is still there. */
 bool faults_have(struct faults *f, const FaultLine *line);
+
+/* Appends the content of the file. */
+void faults_print(struct faults *f, GString *out);
+/* Applies all lines of the text, or none of them and returns false with a reason. It blocks while it asks `brokers`
+ * whether a broker exists. After a success, the caller must call faults_announce(), which runs the observers. */
+bool faults_write(
+        struct faults *f, const char *text, bool replaces, const struct brokers_port *brokers, char **ret_why);
+void faults_announce(struct faults *f, gen_t gen);

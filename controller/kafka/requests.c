@@ -13,78 +13,63 @@ static bool ref_drop(atomic_uint *refs)
     return atomic_fetch_sub_explicit(refs, 1, memory_order_acq_rel) == 1;
 }
 
+const char *const kafka_api_names[N_API_KEYS] = {"Produce", "Fetch", "ListOffsets", "Metadata", "LeaderAndIsr",
+        "StopReplica", "UpdateMetadata", "ControlledShutdown", "OffsetCommit", "OffsetFetch", "FindCoordinator",
+        "JoinGroup", "Heartbeat", "LeaveGroup", "SyncGroup", "DescribeGroups", "ListGroups", "SaslHandshake",
+        "ApiVersions", "CreateTopics", "DeleteTopics", "DeleteRecords", "InitProducerId", "OffsetForLeaderEpoch",
+        "AddPartitionsToTxn", "AddOffsetsToTxn", "EndTxn", "WriteTxnMarkers", "TxnOffsetCommit", "DescribeAcls",
+        "CreateAcls", "DeleteAcls", "DescribeConfigs", "AlterConfigs", "AlterReplicaLogDirs", "DescribeLogDirs",
+        "SaslAuthenticate", "CreatePartitions", "CreateDelegationToken", "RenewDelegationToken",
+        "ExpireDelegationToken", "DescribeDelegationToken", "DeleteGroups", "ElectLeaders", "IncrementalAlterConfigs",
+        "AlterPartitionReassignments", "ListPartitionReassignments", "OffsetDelete", "DescribeClientQuotas",
+        "AlterClientQuotas", "DescribeUserScramCredentials", "AlterUserScramCredentials", "Vote", "BeginQuorumEpoch",
+        "EndQuorumEpoch", "DescribeQuorum", "AlterPartition", "UpdateFeatures", "Envelope", "FetchSnapshot",
+        "DescribeCluster", "DescribeProducers", "BrokerRegistration", "BrokerHeartbeat", "UnregisterBroker",
+        "DescribeTransactions", "ListTransactions", "AllocateProducerIds", "ConsumerGroupHeartbeat",
+        "ConsumerGroupDescribe", "ControllerRegistration", "GetTelemetrySubscriptions", "PushTelemetry",
+        "AssignReplicasToDirs", "ListClientMetricsResources", "DescribeTopicPartitions", "ShareGroupHeartbeat",
+        "ShareGroupDescribe", "ShareFetch", "ShareAcknowledge", "AddRaftVoter", "RemoveRaftVoter", "UpdateRaftVoter",
+        "InitializeShareGroupState", "ReadShareGroupState", "WriteShareGroupState", "DeleteShareGroupState",
+        "ReadShareGroupStateSummary"};
+
+const char *const kafka_error_names[N_ERRORS] = {"UNKNOWN_SERVER_ERROR", "NONE", "OFFSET_OUT_OF_RANGE",
+        "CORRUPT_MESSAGE", "UNKNOWN_TOPIC_OR_PARTITION", "INVALID_FETCH_SIZE", "LEADER_NOT_AVAILABLE",
+        "NOT_LEADER_OR_FOLLOWER", "REQUEST_TIMED_OUT", "BROKER_NOT_AVAILABLE", "REPLICA_NOT_AVAILABLE",
+        "MESSAGE_TOO_LARGE", "STALE_CONTROLLER_EPOCH", "OFFSET_METADATA_TOO_LARGE", "NETWORK_EXCEPTION",
+        "COORDINATOR_LOAD_IN_PROGRESS", "COORDINATOR_NOT_AVAILABLE", "NOT_COORDINATOR", "INVALID_TOPIC_EXCEPTION",
+        "RECORD_LIST_TOO_LARGE", "NOT_ENOUGH_REPLICAS", "NOT_ENOUGH_REPLICAS_AFTER_APPEND", "INVALID_REQUIRED_ACKS",
+        "ILLEGAL_GENERATION", "INCONSISTENT_GROUP_PROTOCOL", "INVALID_GROUP_ID", "UNKNOWN_MEMBER_ID",
+        "INVALID_SESSION_TIMEOUT", "REBALANCE_IN_PROGRESS", "INVALID_COMMIT_OFFSET_SIZE", "TOPIC_AUTHORIZATION_FAILED",
+        "GROUP_AUTHORIZATION_FAILED", "CLUSTER_AUTHORIZATION_FAILED", "INVALID_TIMESTAMP", "UNSUPPORTED_SASL_MECHANISM",
+        "ILLEGAL_SASL_STATE", "UNSUPPORTED_VERSION", "TOPIC_ALREADY_EXISTS", "INVALID_PARTITIONS",
+        "INVALID_REPLICATION_FACTOR", "INVALID_REPLICA_ASSIGNMENT", "INVALID_CONFIG", "NOT_CONTROLLER",
+        "INVALID_REQUEST", "UNSUPPORTED_FOR_MESSAGE_FORMAT", "POLICY_VIOLATION", "OUT_OF_ORDER_SEQUENCE_NUMBER",
+        "DUPLICATE_SEQUENCE_NUMBER", "INVALID_PRODUCER_EPOCH", "INVALID_TXN_STATE", "INVALID_PRODUCER_ID_MAPPING",
+        "INVALID_TRANSACTION_TIMEOUT", "CONCURRENT_TRANSACTIONS", "TRANSACTION_COORDINATOR_FENCED",
+        "TRANSACTIONAL_ID_AUTHORIZATION_FAILED", "SECURITY_DISABLED", "OPERATION_NOT_ATTEMPTED", "KAFKA_STORAGE_ERROR",
+        "LOG_DIR_NOT_FOUND", "SASL_AUTHENTICATION_FAILED", "UNKNOWN_PRODUCER_ID", "REASSIGNMENT_IN_PROGRESS",
+        "DELEGATION_TOKEN_AUTH_DISABLED", "DELEGATION_TOKEN_NOT_FOUND", "DELEGATION_TOKEN_OWNER_MISMATCH",
+        "DELEGATION_TOKEN_REQUEST_NOT_ALLOWED", "DELEGATION_TOKEN_AUTHORIZATION_FAILED", "DELEGATION_TOKEN_EXPIRED",
+        "INVALID_PRINCIPAL_TYPE", "NON_EMPTY_GROUP", "GROUP_ID_NOT_FOUND", "FETCH_SESSION_ID_NOT_FOUND",
+        "INVALID_FETCH_SESSION_EPOCH", "LISTENER_NOT_FOUND", "TOPIC_DELETION_DISABLED", "FENCED_LEADER_EPOCH",
+        "UNKNOWN_LEADER_EPOCH", "UNSUPPORTED_COMPRESSION_TYPE", "STALE_BROKER_EPOCH", "OFFSET_NOT_AVAILABLE",
+        "MEMBER_ID_REQUIRED", "PREFERRED_LEADER_NOT_AVAILABLE", "GROUP_MAX_SIZE_REACHED", "FENCED_INSTANCE_ID",
+        "ELIGIBLE_LEADERS_NOT_AVAILABLE", "ELECTION_NOT_NEEDED", "NO_REASSIGNMENT_IN_PROGRESS",
+        "GROUP_SUBSCRIBED_TO_TOPIC", "INVALID_RECORD", "UNSTABLE_OFFSET_COMMIT", "THROTTLING_QUOTA_EXCEEDED",
+        "PRODUCER_FENCED", "RESOURCE_NOT_FOUND", "DUPLICATE_RESOURCE", "UNACCEPTABLE_CREDENTIAL",
+        "INCONSISTENT_VOTER_SET", "INVALID_UPDATE_VERSION", "FEATURE_UPDATE_FAILED",
+        "PRINCIPAL_DESERIALIZATION_FAILURE", "SNAPSHOT_NOT_FOUND", "POSITION_OUT_OF_RANGE", "UNKNOWN_TOPIC_ID",
+        "DUPLICATE_BROKER_REGISTRATION", "BROKER_ID_NOT_REGISTERED", "INCONSISTENT_TOPIC_ID", "INCONSISTENT_CLUSTER_ID",
+        "TRANSACTIONAL_ID_NOT_FOUND", "FETCH_SESSION_TOPIC_ID_ERROR", "INELIGIBLE_REPLICA", "NEW_LEADER_ELECTED",
+        "OFFSET_MOVED_TO_TIERED_STORAGE", "FENCED_MEMBER_EPOCH", "UNRELEASED_INSTANCE_ID", "UNSUPPORTED_ASSIGNOR",
+        "STALE_MEMBER_EPOCH", "MISMATCHED_ENDPOINT_TYPE", "UNSUPPORTED_ENDPOINT_TYPE", "UNKNOWN_CONTROLLER_ID",
+        "UNKNOWN_SUBSCRIPTION_ID", "TELEMETRY_TOO_LARGE", "INVALID_REGISTRATION", "TRANSACTION_ABORTABLE",
+        "INVALID_RECORD_STATE", "SHARE_SESSION_NOT_FOUND", "INVALID_SHARE_SESSION_EPOCH", "FENCED_STATE_EPOCH",
+        "INVALID_VOTER_KEY", "DUPLICATE_VOTER", "VOTER_NOT_FOUND"};
+
 const char *kafka_error_name(enum kafka_error e)
 {
-#define NAME(error)                                                                                                    \
-    case KERR_##error:                                                                                                 \
-        return #error
-    switch (e) {
-        NAME(UNKNOWN_SERVER_ERROR);
-        NAME(NONE);
-        NAME(OFFSET_OUT_OF_RANGE);
-        NAME(UNKNOWN_TOPIC_OR_PARTITION);
-        NAME(LEADER_NOT_AVAILABLE);
-        NAME(NOT_LEADER_OR_FOLLOWER);
-        NAME(REQUEST_TIMED_OUT);
-        NAME(BROKER_NOT_AVAILABLE);
-        NAME(REPLICA_NOT_AVAILABLE);
-        NAME(STALE_CONTROLLER_EPOCH);
-        NAME(OFFSET_METADATA_TOO_LARGE);
-        NAME(COORDINATOR_LOAD_IN_PROGRESS);
-        NAME(COORDINATOR_NOT_AVAILABLE);
-        NAME(NOT_COORDINATOR);
-        NAME(INVALID_TOPIC_EXCEPTION);
-        NAME(ILLEGAL_GENERATION);
-        NAME(INVALID_GROUP_ID);
-        NAME(UNKNOWN_MEMBER_ID);
-        NAME(REBALANCE_IN_PROGRESS);
-        NAME(INVALID_COMMIT_OFFSET_SIZE);
-        NAME(TOPIC_AUTHORIZATION_FAILED);
-        NAME(GROUP_AUTHORIZATION_FAILED);
-        NAME(CLUSTER_AUTHORIZATION_FAILED);
-        NAME(UNSUPPORTED_SASL_MECHANISM);
-        NAME(UNSUPPORTED_VERSION);
-        NAME(TOPIC_ALREADY_EXISTS);
-        NAME(INVALID_PARTITIONS);
-        NAME(INVALID_REPLICATION_FACTOR);
-        NAME(INVALID_REPLICA_ASSIGNMENT);
-        NAME(INVALID_CONFIG);
-        NAME(NOT_CONTROLLER);
-        NAME(INVALID_REQUEST);
-        NAME(POLICY_VIOLATION);
-        NAME(SECURITY_DISABLED);
-        NAME(OPERATION_NOT_ATTEMPTED);
-        NAME(KAFKA_STORAGE_ERROR);
-        NAME(LOG_DIR_NOT_FOUND);
-        NAME(SASL_AUTHENTICATION_FAILED);
-        NAME(REASSIGNMENT_IN_PROGRESS);
-        NAME(NON_EMPTY_GROUP);
-        NAME(GROUP_ID_NOT_FOUND);
-        NAME(LISTENER_NOT_FOUND);
-        NAME(TOPIC_DELETION_DISABLED);
-        NAME(FENCED_LEADER_EPOCH);
-        NAME(UNKNOWN_LEADER_EPOCH);
-        NAME(STALE_BROKER_EPOCH);
-        NAME(PREFERRED_LEADER_NOT_AVAILABLE);
-        NAME(ELIGIBLE_LEADERS_NOT_AVAILABLE);
-        NAME(ELECTION_NOT_NEEDED);
-        NAME(NO_REASSIGNMENT_IN_PROGRESS);
-        NAME(GROUP_SUBSCRIBED_TO_TOPIC);
-        NAME(THROTTLING_QUOTA_EXCEEDED);
-        NAME(RESOURCE_NOT_FOUND);
-        NAME(DUPLICATE_RESOURCE);
-        NAME(UNACCEPTABLE_CREDENTIAL);
-        NAME(INVALID_UPDATE_VERSION);
-        NAME(UNKNOWN_TOPIC_ID);
-        NAME(BROKER_ID_NOT_REGISTERED);
-        NAME(INCONSISTENT_TOPIC_ID);
-        NAME(TRANSACTIONAL_ID_NOT_FOUND);
-        NAME(INELIGIBLE_REPLICA);
-        NAME(MISMATCHED_ENDPOINT_TYPE);
-        NAME(UNSUPPORTED_ENDPOINT_TYPE);
-    }
-#undef NAME
-    return "UNKNOWN";
+    return e >= FIRST_ERROR && e < FIRST_ERROR + N_ERRORS ? kafka_error_names[e - FIRST_ERROR] : "UNKNOWN";
 }
 
 /* ---- broker ids ---- */

@@ -80,6 +80,11 @@ enum kafka_error {
 };
 const char *kafka_error_name(enum kafka_error e);
 
+/* All of Kafka 3.9's ApiKeys and Errors, in the order of their numbers. */
+enum { N_API_KEYS = 88, N_ERRORS = 129 };
+#define FIRST_ERROR KERR_UNKNOWN_SERVER_ERROR
+extern const char *const kafka_api_names[N_API_KEYS], *const kafka_error_names[N_ERRORS];
+
 #define LEADER_NONE (-1)          /* LeaderAndIsr.NoLeader */
 #define LEADER_DURING_DELETE (-2) /* LeaderAndIsr.LeaderDuringDelete */
 #define EPOCH_DURING_DELETE (-2)  /* LeaderAndIsr.EpochDuringDelete: StopReplica's leader epoch, accepted by all */

@@ -227,6 +227,8 @@ const struct path_row path_rows[] = {
     {"/.state/brokers/*", PLANNED, AREA_NONE, UNREAD, .is_offered = can_unregister,
         .state.rmdir = plan_unregistration},
     {"/.state/confirm", PLANNED, AREA_NONE, UNREAD, .is_offered = has_confirm},
+    {"/.state/faults", PLANNED_LINES | PATH_REPLACED, AREA_NONE, UNREAD, .is_offered = has_faults,
+        .state.lines = plan_faults},
     {"/.state/groups", PLANNED, AREA_NONE, UNREAD},
     {"/.state/groups/*", PLANNED, AREA_NONE, UNREAD, .state = {.mkdir = plan_new_group, .rmdir = plan_group_removal}},
     {"/.state/groups/*/members", PLANNED_LINES, AREA_NONE, UNREAD, .state.lines = plan_staged_members},

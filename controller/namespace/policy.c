@@ -240,6 +240,7 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
                     .random_ctx = p,
                     .events = config->events,
                     .errors = config->errors,
+                    .faults = config->faults,
                     .undo = config->as_live ? undo_script_new(UNDO_BYTES) : NULL,
                     .as_live = config->as_live,
                     .strict = true,

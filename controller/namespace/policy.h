@@ -23,6 +23,7 @@ struct kafka_policy_config {
     struct brokers_port brokers;
     struct readers *readers;
     struct journal *events, *errors;
+    struct faults *faults;           /* NULL unless brokers are hosted */
     const struct executor *executor; /* of a cluster in ZooKeeper mode that runs elsewhere */
     struct store *store;             /* these four as in struct mover_config */
     struct settle *settle;

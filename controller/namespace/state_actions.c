@@ -1,6 +1,8 @@
 #include "controller/namespace/state_actions.h"
 
+#include <errno.h>
 #include "controller/admin/write.h"
+#include "controller/faults/faults.h"
 
 void plan_new_group(const struct actions *a, const struct request *r, struct plan *ret)
 {
@@ -45,4 +47,27 @@ bool plan_unregistration(const struct actions *a, const struct request *r, struc
         return false;
     admin_unregister_broker(&a->admin, id, ret);
     return true;
+}
+
+bool has_faults(const struct admin *a)
+{
+    return a->faults != NULL;
+}
+
+static void announce_faults(void *actions, const char *path, gen_t gen, void (*answer)(void *arg, int err), void *arg)
+{
+    faults_announce(((const struct actions *)actions)->admin.faults, gen);
+    answer(arg, 0);
+}
+
+void plan_faults(const struct admin *a, const char *text, struct plan *ret)
+{
+    const struct request *r = a->write->request;
+    g_autofree char *why = NULL;
+    if (!faults_write(a->faults, text, r->replace, &a->brokers, &why)) {
+        plan_refuse(ret, EINVAL, "%s%s", r->follows_lines ? "stopped after earlier lines were applied: " : "", why);
+        return;
+    }
+    ret->type = PLAN_COMMAND;
+    ret->command = announce_faults;
 }

@@ -11,3 +11,6 @@ void plan_staged_offsets(const struct admin *a, const char *text, struct plan *r
 /* Returns whether rmdir of `.state/brokers/B` unregisters a broker on this cluster. */
 bool can_unregister(const struct admin *a);
 bool plan_unregistration(const struct actions *a, const struct request *r, struct plan *ret);
+
+bool has_faults(const struct admin *a);
+void plan_faults(const struct admin *a, const char *text, struct plan *ret);

@@ -219,6 +219,7 @@ static int open_mount(struct app *a, char **why)
             .settle = a->settle,
             .events = a->events,
             .errors = a->errors,
+            .requests = a->source.kind.hosted_brokers ? a->requests : NULL,
             .policy = cluster_policy(a->cluster),
             .terminal = a->terminal,
             .notices = a->notices,

@@ -115,6 +115,7 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
             .readers = c->readers,
             .events = config->events,
             .errors = config->errors,
+            .faults = c->faults,
             .executor = config->executor,
             .store = config->store,
             .settle = config->settle,

@@ -2,29 +2,9 @@
 #include <string.h>
 #include "controller/server/call.h"
 
-/* ApiKeys of Kafka 3.9, by number. */
-static const char *const api_names[N_API_KEYS] = {"Produce", "Fetch", "ListOffsets", "Metadata", "LeaderAndIsr",
-        "StopReplica", "UpdateMetadata", "ControlledShutdown", "OffsetCommit", "OffsetFetch", "FindCoordinator",
-        "JoinGroup", "Heartbeat", "LeaveGroup", "SyncGroup", "DescribeGroups", "ListGroups", "SaslHandshake",
-        "ApiVersions", "CreateTopics", "DeleteTopics", "DeleteRecords", "InitProducerId", "OffsetForLeaderEpoch",
-        "AddPartitionsToTxn", "AddOffsetsToTxn", "EndTxn", "WriteTxnMarkers", "TxnOffsetCommit", "DescribeAcls",
-        "CreateAcls", "DeleteAcls", "DescribeConfigs", "AlterConfigs", "AlterReplicaLogDirs", "DescribeLogDirs",
-        "SaslAuthenticate", "CreatePartitions", "CreateDelegationToken", "RenewDelegationToken",
-        "ExpireDelegationToken", "DescribeDelegationToken", "DeleteGroups", "ElectLeaders", "IncrementalAlterConfigs",
-        "AlterPartitionReassignments", "ListPartitionReassignments", "OffsetDelete", "DescribeClientQuotas",
-        "AlterClientQuotas", "DescribeUserScramCredentials", "AlterUserScramCredentials", "Vote", "BeginQuorumEpoch",
-        "EndQuorumEpoch", "DescribeQuorum", "AlterPartition", "UpdateFeatures", "Envelope", "FetchSnapshot",
-        "DescribeCluster", "DescribeProducers", "BrokerRegistration", "BrokerHeartbeat", "UnregisterBroker",
-        "DescribeTransactions", "ListTransactions", "AllocateProducerIds", "ConsumerGroupHeartbeat",
-        "ConsumerGroupDescribe", "ControllerRegistration", "GetTelemetrySubscriptions", "PushTelemetry",
-        "AssignReplicasToDirs", "ListClientMetricsResources", "DescribeTopicPartitions", "ShareGroupHeartbeat",
-        "ShareGroupDescribe", "ShareFetch", "ShareAcknowledge", "AddRaftVoter", "RemoveRaftVoter", "UpdateRaftVoter",
-        "InitializeShareGroupState", "ReadShareGroupState", "WriteShareGroupState", "DeleteShareGroupState",
-        "ReadShareGroupStateSummary"};
-
 const char *unsupported_api_name(int16_t key)
 {
-    return key >= 0 && key < N_API_KEYS ? api_names[key] : NULL;
+    return key >= 0 && key < N_API_KEYS ? kafka_api_names[key] : NULL;
 }
 
 /* A place for a new line in this row; NULL: the journal holds the same line, or too many. */
@@ -47,7 +27,7 @@ static void log_request(const struct call *call, int err, const char *why)
     int32_t port;
     const char *host = connection_peer(call->connection, &port);
     const char *client = call_client(call);
-    const char *request = known        ? call_format(call, "%s version %d", api_names[h->key], h->version)
+    const char *request = known        ? call_format(call, "%s version %d", kafka_api_names[h->key], h->version)
                           : h->key < 0 ? "data without a request header"
                                        : call_format(call, "API key %d version %d", h->key, h->version);
     /* without the port and the broker, which change with each retry */

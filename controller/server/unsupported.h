@@ -1,10 +1,10 @@
 #pragma once
 /* Requests that get no response, and their lines in `.state/errors`. Network thread. */
-#include <stdint.h>
+#include "controller/kafka/requests.h"
 
 struct call;
 
-enum { N_API_KEYS = 88, LINES_PER_API = 5 };
+enum { LINES_PER_API = 5 };
 
 /* The lines that were logged, by API key; the last row is for all other bytes. Starts zeroed. */
 struct unsupported_log {

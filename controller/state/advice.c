@@ -39,6 +39,8 @@ static const struct advice {
         {"/.state/plans", NULL, "To edit a plan, copy it out of the mount"},
         {"/.state/held", "To discard a held write: rm .state/held/ID",
                 "To apply a held write: echo ID > .state/confirm"},
+        {"/.state/faults", "To remove all faults: echo none > .state/faults", NULL},
+        {"/.state/requests", "The log drops its oldest lines by itself", "The log drops its oldest lines by itself"},
         {"/.state/errors", "The log drops its oldest lines by itself", "The log drops its oldest lines by itself"},
         {"/.state/events", "The log drops its oldest lines by itself", "The log drops its oldest lines by itself"},
 };

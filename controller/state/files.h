@@ -2,6 +2,7 @@
 /* The functions that table.c names. */
 #include "controller/state/file.h"
 
+file_function read_fault_lines;                                   /* mount_files.c */
 file_function read_lost_writes, write_lost_writes;                /* lost_writes.c */
 file_function read_source, read_undo, read_metrics;               /* mount_files.c */
 file_function read_check, read_repair;                            /* repair.c */

@@ -1,5 +1,5 @@
 # the files of `.state`
-state_uses = [admin_dep, broker_dep, check_dep, client_dep, config_dep, disk_dep, health_dep, kafka_dep, store_dep, wire_dep]
+state_uses = [admin_dep, broker_dep, check_dep, client_dep, config_dep, disk_dep, faults_dep, health_dep, kafka_dep, store_dep, wire_dep]
 libstate = static_library('kafka_state', files(
     'acls_table.c', 'admin_files.c', 'advice.c', 'broker_configs.c', 'broker_logs.c', 'broker_metadata.c',
     'broker_quotas.c', 'brokers.c', 'cluster_status.c', 'controller_files.c', 'deleted_replicas.c', 'deletion.c', 'file.c',

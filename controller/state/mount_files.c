@@ -1,6 +1,7 @@
 /* The files about the mount as a whole. None of them sends a request, so `ls -l .state` waits for no broker. */
 #include <string.h>
 #include "controller/admin/undo_script.h"
+#include "controller/faults/faults.h"
 #include "controller/state/files.h"
 
 void read_source(struct state_file *f)
@@ -13,6 +14,11 @@ void read_source(struct state_file *f)
 void read_undo(struct state_file *f)
 {
     f->shared_text = undo_script_text(f->state->config.admin->undo, f->query->tree, NULL);
+}
+
+void read_fault_lines(struct state_file *f)
+{
+    faults_print(f->state->config.admin->faults, f->text);
 }
 
 void read_metrics(struct state_file *f)

@@ -48,7 +48,7 @@ struct handle {
     bool has_lone_line;       /* its only write had no line end, as from printf, so that text counts as a whole line */
     size_t checked;           /* lines: those before this offset are good */
     GHashTable *checked_keys; /* the keys of those lines; may be NULL */
-    bool was_emptied;         /* `.state`: ftruncate() has set the size to 0 */
+    bool was_emptied;         /* `.state`: it has been truncated since its last lines were planned */
     bool applied_lines;       /* `.state`: a write of lines has changed something */
     pid_t written_by;         /* `.state`: the thread that wrote what is staged */
     pid_t flushed_by;         /* taken at a close: who closed the untouched handle last */

@@ -368,6 +368,8 @@ static void finish(struct mount *m)
     stop_notices(m);
     journal_observe(m->events, NULL, NULL);
     journal_observe(m->errors, NULL, NULL);
+    if (m->config.requests)
+        journal_observe(m->config.requests, NULL, NULL);
     if (m->mounted)
         unmount_session(m->session, m->device, m->config.mountpoint);
     m->mounted = false;
@@ -442,8 +444,6 @@ int mount_serve(struct mount *m)
     g_clear_pointer(&fuse_says, g_free);
     allow_wake_signal();
     m->loop = pthread_self();
-    journal_observe(m->events, notify_journals, m->notifier);
-    journal_observe(m->errors, notify_journals, m->notifier);
     int rc = notifier_start(m->notifier) ?: notifier_start(m->unlisted_notifier);
     if (rc == 0) {
         set_looping(m, true);

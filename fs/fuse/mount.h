@@ -28,6 +28,7 @@ struct mount_config {
     struct mirror *mirror;
     struct settle *settle;
     struct journal *events, *errors;
+    struct journal *requests; /* NULL: there is no such file */
     const struct policy *policy;
     struct terminal *terminal; /* where plans may ask (PLAN_ASK); NULL: they may not */
     struct notices *notices;   /* NULL: nothing is shown on terminals */

@@ -10,6 +10,8 @@ void op_poll(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi, struct f
     struct handle *h = handle_get(m->handles, fi->fh);
     unsigned events = POLLIN | POLLRDNORM | POLLOUT | POLLWRNORM;
     if (h && h->inode->type == INODE_VIRTUAL && h->inode->virtual_file->kind == VIRTUAL_JOURNAL) {
+        /* Until its first poll a journal has no observer, so its lines wake no thread. */
+        journal_observe(h->inode->virtual_file->journal, notify_journals, m->notifier);
         if (ph) /* first: a line that comes now wakes it, one that came before is seen below */
             notify_poll(m->notifier, h, g_steal_pointer(&ph));
         events = handle_has_news(h) ? POLLIN | POLLRDNORM : 0;

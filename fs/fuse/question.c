@@ -95,6 +95,8 @@ static void reply_list(fuse_req_t req, const struct pending_question *q, const s
         listing_entries_add(list, "settled", VIRTUAL_FILE);
         listing_entries_add(list, "errors", VIRTUAL_FILE);
         listing_entries_add(list, "events", VIRTUAL_FILE);
+        if (q->mount->config.requests)
+            listing_entries_add(list, "requests", VIRTUAL_FILE);
         if (q->mount->last)
             listing_entries_add(list, "last", VIRTUAL_LAST);
     }

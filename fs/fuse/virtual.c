@@ -18,7 +18,7 @@ void virtual_lookup(fuse_req_t req, struct inode *dir, const char *name)
         fuse_reply_err(req, ENOTDIR);
     else if (!path_valid_name(name))
         fuse_reply_err(req, ENOENT);
-    else if (top && (strcmp(name, "errors") == 0 || strcmp(name, "events") == 0))
+    else if (top && virtual_journal(mount_of(req), name))
         virtual_reply_entry(req, path, VIRTUAL_JOURNAL);
     else if (top && strcmp(name, "settled") == 0)
         virtual_reply_entry(req, path, VIRTUAL_SETTLED);
@@ -61,6 +61,7 @@ void virtual_open(fuse_req_t req, struct inode *i, int flags)
         return;
     }
     h->opener = fuse_req_ctx(req)->pid;
+    h->was_emptied = (flags & O_TRUNC) && (flags & O_ACCMODE) != O_RDONLY;
     if (kind == VIRTUAL_SETTLED) {
         if (m->policy->settling)
             h->at_open = m->policy->settling(m->policy->ctx);

@@ -1,7 +1,7 @@
 #pragma once
 /*
- * The subtree `.state`: the policy's answers as files, and the three files that fs/ serves itself: `settled` (a read of
- * it is the barrier), `errors` and `events` (journals). Found by name in the root, never listed there.
+ * The subtree `.state`: the policy's answers as files, and the files that fs/ serves itself: `settled` (a read of
+ * it is the barrier), `errors`, `events` and `requests` (journals). Found by name in the root, never listed there.
  */
 #include "fs/fuse/edit.h"
 
@@ -33,12 +33,16 @@ void virtual_readlink(fuse_req_t req, struct inode *i);
 bool virtual_takes_lines(const struct mount *m, const struct handle *h);
 /* Returns whether a file that holds a document has been truncated, and not written since. */
 bool virtual_lacks_document(const struct mount *m, const struct handle *h);
+/* Returns whether a file with PATH_REPLACED has been truncated, and has got no text since. */
+bool virtual_is_cleared(const struct mount *m, const struct handle *h);
 void virtual_lines_write(fuse_req_t req, struct handle *h, const char *data, size_t len);
 void virtual_lines_flush(fuse_req_t req, struct handle *h);
 /* The last close. It answers nothing. */
 void virtual_lines_release(fuse_req_t req, struct handle *h);
 
 /* ---- virtual_entry.c and outage.c; any thread ---- */
+/* Returns the journal that has this name in `.state`, or NULL. */
+struct journal *virtual_journal(const struct mount *m, const char *name);
 /* Returns a new reference to the inode of this path, and raises its lookup count. */
 struct inode *virtual_enter(fuse_req_t req, const char *path, enum virtual_kind kind);
 void virtual_reply_entry(fuse_req_t req, const char *path, enum virtual_kind kind);

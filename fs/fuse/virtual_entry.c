@@ -4,6 +4,14 @@
 #include "fs/fuse/virtual.h"
 #include "fs/tree/path.h"
 
+struct journal *virtual_journal(const struct mount *m, const char *name)
+{
+    return strcmp(name, "errors") == 0     ? m->errors
+           : strcmp(name, "events") == 0   ? m->events
+           : strcmp(name, "requests") == 0 ? m->config.requests
+                                           : NULL;
+}
+
 static void look_at_journal(struct virtual_file *v, struct journal *j)
 {
     char header[64];
@@ -26,7 +34,7 @@ struct inode *virtual_enter(fuse_req_t req, const char *path, enum virtual_kind 
     v->path = g_strdup(path);
     v->kind = kind;
     if (kind == VIRTUAL_JOURNAL)
-        look_at_journal(v, strcmp(path_name(path), "errors") == 0 ? m->errors : m->events);
+        look_at_journal(v, virtual_journal(m, path_name(path)));
     else if (kind == VIRTUAL_DIRECTORY)
         v->backing_znode = backing_znode_of(m->policy, path);
     else if (kind != VIRTUAL_SETTLED)

@@ -4,7 +4,6 @@
  * takes only a number. After a failure the handle takes nothing more.
  */
 #include <errno.h>
-#include <fcntl.h>
 #include "fs/fuse/caller.h"
 #include "fs/fuse/refusal.h"
 #include "fs/fuse/virtual.h"
@@ -34,7 +33,7 @@ static char *why_malformed(const struct mount *m, const struct handle *h)
 
 bool virtual_lacks_document(const struct mount *m, const struct handle *h)
 {
-    return !h->staging && ((h->flags & O_TRUNC) || h->was_emptied) && holds_document(m, h);
+    return !h->staging && h->was_emptied && holds_document(m, h);
 }
 
 static int fail(struct mount *m, struct handle *h, int err, const char *why)
@@ -51,7 +50,7 @@ static void planned(struct edit *e, int err)
     if (err != 0) {
         staging_truncate(e->handle->staging, 0);
         e->handle->failed = err;
-    } else if (e->plan.type == PLAN_TXN) {
+    } else if (e->plan.type != PLAN_NOTHING) {
         e->handle->applied_lines = true;
     }
     value_answer(e, GPOINTER_TO_INT(e->arg), err);
@@ -69,6 +68,8 @@ static void plan_staged(
     e->arg = GINT_TO_POINTER(answer);
     e->call = value_call(answer);
     e->request.is_cut = left > 0 || (count > 0 && count % BLOCK_BYTES == 0);
+    e->request.replace = h->was_emptied;
+    h->was_emptied = false;
     staging_set(h->staging, rest, left);
     edit_submit(e);
 }
@@ -88,6 +89,20 @@ static bool is_blank(const char *data, size_t len)
     while (len > 0 && g_ascii_isspace(data[len - 1]))
         len--;
     return len == 0;
+}
+
+bool virtual_is_cleared(const struct mount *m, const struct handle *h)
+{
+    return h->was_emptied && h->failed == 0 &&
+           (!h->staging || is_blank(staging_data(h->staging), staging_len(h->staging))) &&
+           policy_path_is(m->policy, h->inode->virtual_file->path, PATH_REPLACED);
+}
+
+static void plan_clearing(fuse_req_t req, struct handle *h, enum answer answer)
+{
+    if (!h->staging)
+        h->staging = staging_new(&mount_of(req)->budget, MAX_TEXT_MIB << 20);
+    plan_staged(req, h, REQ_APPEND, staging_len(h->staging), answer, 0);
 }
 
 /* A blank first write is judged, because `echo "$UNSET"` makes one. */
@@ -164,6 +179,15 @@ static bool has_lone_line(const struct handle *h)
 /* A child of the writer closes its copy of the file at any time. Several programs may write one document. */
 void virtual_lines_flush(fuse_req_t req, struct handle *h)
 {
+    /* A truncation waits for the lines, so that a refused one changes nothing. If it is clear that none will come, it
+     * acts here, because the caller does not wait for the last close. */
+    if (virtual_is_cleared(mount_of(req), h)) {
+        if (caller_is(req, h->opener) && !opener_may_write_more(req, h, /* otherwise= */ true))
+            plan_clearing(req, h, ANSWER_FLUSH);
+        else
+            fuse_reply_err(req, 0);
+        return;
+    }
     bool by_writer = fuse_req_ctx(req)->pid == h->written_by || caller_is(req, h->written_by);
     h->has_lone_line = h->has_lone_line && !caller_is_killed(req);
     bool is_whole = has_lone_line(h);
@@ -182,6 +206,9 @@ void virtual_lines_release(fuse_req_t req, struct handle *h)
         return;
     if (virtual_lacks_document(m, h)) {
         fail_at_close(m, h, "the document is empty, so nothing was compared or applied");
+    } else if (virtual_is_cleared(m, h)) {
+        plan_clearing(req, h, ANSWER_NONE);
+        edit_wait(m, h);
     } else if (has_lone_line(h)) {
         plan_staged(req, h, REQ_APPEND, staging_len(h->staging), ANSWER_NONE, 0);
         edit_wait(m, h); /* The kernel does not wait for a RELEASE, but later requests must see the change. */

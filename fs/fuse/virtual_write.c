@@ -76,8 +76,9 @@ void virtual_flush(fuse_req_t req, struct handle *h)
      * its command writes, but ignores the result, and the open file stays usable. */
     if (virtual_lacks_document(mount_of(req), h))
         fuse_reply_err(req, EINVAL);
-    else if (atomic_load_explicit(&h->busy, memory_order_acquire) || !h->staging ||
-             (staging_len(h->staging) == 0 && h->selection != SELECTION_EMPTY))
+    else if (atomic_load_explicit(&h->busy, memory_order_acquire) ||
+             (!virtual_is_cleared(mount_of(req), h) &&
+                     (!h->staging || (staging_len(h->staging) == 0 && h->selection != SELECTION_EMPTY))))
         fuse_reply_err(req, 0);
     else if (virtual_takes_lines(mount_of(req), h))
         virtual_lines_flush(req, h);

@@ -4,7 +4,7 @@
  * wires it. Every function is called on the FUSE thread and must not wait, unless it says otherwise.
  *
  * Paths are znode paths. Virtual paths (the subtree `.state`) start with "/.state". fs/ serves `.state/settled`,
- * `.state/errors` and `.state/events` itself and asks the policy for everything else below it.
+ * `.state/errors`, `.state/events` and `.state/requests` itself and asks the policy for everything else below it.
  */
 #include <stdbool.h>
 #include <sys/types.h>
@@ -57,8 +57,9 @@ enum path_flag {
      * takes REQ_SET, at a final newline or at the close. */
     PATH_TAKES_LINES = 1 << 17,
     PATH_TAKES_NUMBER = 1 << 18, /* Its one line is a number, which needs no newline and is taken at the close. */
+    PATH_REPLACED = 1 << 19,     /* A truncation removes its lines, even if no write follows (request.replace). */
 
-    PATH_POLICY_FLAG = 1 << 19, /* This bit and the higher ones are the policy's own. */
+    PATH_POLICY_FLAG = 1 << 20, /* This bit and the higher ones are the policy's own. */
 };
 
 /* All that fs/ knows about a path in this mount. */
@@ -117,7 +118,7 @@ struct request {
     const struct bytes *value; /* as written, whole; the policy strips a final newline where the format says so */
     const struct zstat *seen;  /* REQ_SET: `value` was made from this version of the node; NULL: it stands by itself */
     enum request_context context;
-    bool replace;
+    bool replace;                /* for lines in `.state`: they are the first since the file was truncated */
     bool raw;                    /* the mount is `-o raw` */
     bool dry_run;                /* only a refusal counts: any other plan is dropped */
     enum selection selection;    /* REQ_APPEND: the highest of the earlier plans for this open file */

@@ -1,0 +1,149 @@
+# .state/faults and .state/requests as files. Other tests check what the lines do to requests.
+load ../lib/mount
+
+setup() {
+    new_cluster
+    start_kafkafs
+    F=$M/.state/faults
+}
+
+add() {
+    printf '%s\n' "$1" >>"$F"
+}
+# holds LINE...: the file has exactly these lines, whatever their hits.
+holds() {
+    is "$(sed 's/ # hits [0-9]*$//' "$F")" "$(printf '%s\n' "$@")" "the faults"
+}
+# bad LINE REASON: neither >> nor > takes the line.
+bad() {
+    local before
+    before=$(<"$F")
+    refused "$EINVAL" add "$1"
+    reason "$2"
+    refused "$EINVAL" put_line "$F" "$1"
+    is "$(<"$F")" "$before" "the faults after '$1'"
+}
+
+@test ">> adds a line, -LINE removes it, and > replaces all" {
+    is "$(wc -c <"$F")" 0
+    add 'DeleteTopics  error=NOT_CONTROLLER	topic=pay*   # a comment'
+    add '# only a comment'
+    add '* delay=50ms applied broker=2 client=my%20tool after=0 count=3'
+    add none
+    is "$(<"$F")" 'DeleteTopics error=NOT_CONTROLLER topic=pay* # hits 0
+* delay=50ms applied broker=2 client=my%20tool after=0 count=3 # hits 0'
+    add "-$(tail -n 1 "$F")"
+    holds 'DeleteTopics error=NOT_CONTROLLER topic=pay*'
+    bad '-DeleteTopics error=NOT_CONTROLLER' 'there is no line "DeleteTopics error=NOT_CONTROLLER" to remove'
+    refused "$EINVAL" put_line "$F" '-DeleteTopics error=NOT_CONTROLLER topic=pay*'
+    echo 'Metadata hold' >"$F"
+    add 'Metadata hold'
+    add '-Metadata hold'
+    holds 'Metadata hold'
+    echo none >"$F"
+    holds
+}
+
+@test "several lines arrive whole, however they are written" {
+    local lines=('Metadata hold' 'CreateTopics drop applied' 'StopReplica error=KAFKA_STORAGE_ERROR broker=3') write
+    printf '%s\n' "${lines[@]}" >"$F"
+    holds "${lines[@]}"
+    cp "$F" "$W/saved"
+    sed '1s/^/\xef\xbb\xbf/; s/ /\t/; s/$/\r/' "$W/saved" >"$W/windows"
+    cd "$W"
+    # shellcheck disable=SC2016
+    for write in 'cp saved "$F"' 'cat saved >"$F"' 'cp windows "$F"' 'exact_dd if=saved of="$F" bs=7' 'tee "$F" <saved' \
+        '{ head -n 1 saved; tail -n +2 saved; } >"$F"'; do
+        echo '* drop' >"$F"
+        eval "$write"
+        holds "${lines[@]}"
+    done
+    printf 'Metadata drop' >"$F"
+    holds 'Metadata drop'
+    is "$(<"$M/.state/lost_writes")" ''
+}
+
+# bats test_tags=kernel
+@test "a truncation without lines removes all faults, and other opens remove none" {
+    local write
+    # shellcheck disable=SC2016
+    for write in ': >"$F"' 'echo >"$F"' 'cp /dev/null "$F"' 'cat /dev/null >"$F"' 'truncate -s 0 "$F"' 'echo "# no" >"$F"'; do
+        add 'Metadata hold'
+        : >>"$F"
+        : <>"$F"
+        holds 'Metadata hold'
+        eval "$write"
+        holds
+    done
+}
+
+@test "a line acts while the file is still open, also for a second writer" {
+    exec 5>"$F"
+    echo 'Metadata hold' >&5
+    holds 'Metadata hold'
+    add 'ListGroups drop'
+    echo 'CreateTopics hold' >&5
+    exec 5>&-
+    holds 'Metadata hold' 'ListGroups drop' 'CreateTopics hold'
+}
+
+@test "an editor saves the file, and sed -i and rm say what to do" {
+    printf '%s\n' 'Metadata hold' 'ListGroups drop' >"$F"
+    vim -u NONE -i NONE -es -c 1d -c wq "$F"
+    holds 'ListGroups drop'
+    refused "$EPERM" sed -i d "$F"
+    reason 'not even the temporary one of sed -i'
+    refused "$EPERM" rm "$F"
+    reason 'echo none > .state/faults'
+    holds 'ListGroups drop'
+}
+
+@test "a refused write changes nothing, and tells if earlier writes have" {
+    add 'ListGroups drop'
+    printf '%s\n' 'Metadata hold' 'Metadata hald' >"$W/lines"
+    refused "$EINVAL" cp "$W/lines" "$F"
+    reason '"Metadata hald": unknown effect or condition "hald": did you mean hold?'
+    holds 'ListGroups drop'
+    refused "$EINVAL" exact_dd if="$W/lines" of="$F" bs=14
+    reason 'stopped after earlier lines were applied'
+    holds 'Metadata hold'
+}
+
+@test "a line that could never act is refused" {
+    add 'ListGroups drop'
+    bad 'DeleteTopic drop' 'did you mean DeleteTopics?'
+    bad 'DeleteTopics error=NOT_CONTROLER' 'did you mean NOT_CONTROLLER?'
+    bad 'DeleteTopics drop brokr=1' 'did you mean broker=?'
+    bad 'DeleteTopics drop count=0' 'count= takes a number from 1'
+    bad 'Produce drop' 'hosted brokers do not serve Produce'
+    bad 'DeleteTopics drop broker=4' 'the cluster has no broker 4'
+    kill_broker 3
+    add 'DeleteTopics drop broker=3'
+}
+
+@test "the file has at most 1000 lines" {
+    seq -f 'Metadata drop client=%g' 1000 >"$W/lines"
+    cp "$W/lines" "$F"
+    refused "$EINVAL" add 'Metadata hold'
+    reason 'at most 1000 lines'
+    is "$(wc -l <"$F")" 1000
+    sed 's/^/-/' "$W/lines" >>"$F"
+    holds
+}
+
+@test "faults are not held for confirmation, and end with the mount" {
+    remount_with -o confirm
+    add 'Metadata hold'
+    holds 'Metadata hold'
+    remount_with
+    holds
+}
+
+@test "only a hosted cluster has the two files" {
+    is "$(cd "$M/.state" && echo fault? request?)" 'faults requests'
+    refused "$EACCES" put_line "$M/.state/requests" x
+    remount_with -o ro
+    is "$(cd "$M/.state" && echo fault? request?)" 'fault? request?'
+    refused "$ENOENT" cat "$F"
+    refused "$ENOENT" cat "$M/.state/requests"
+}
