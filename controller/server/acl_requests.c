@@ -5,6 +5,7 @@
 #include "controller/kafka/lookup.h"
 #include "controller/config/node_name.h"
 #include "controller/server/apis.h"
+#include "controller/server/gate.h"
 #include "controller/server/operation.h"
 #include "fs/tree/path.h"
 
@@ -216,6 +217,11 @@ void handle_create_acls(struct call *call)
                 .added = {(char *)asked->Principal, (char *)asked->Host, asked->Operation, asked->PermissionType},
                 .error = &result->ErrorCode,
                 .message = &result->ErrorMessage};
+        result->ErrorCode = (int16_t)gate(call, 0, asked->ResourceType, asked->ResourceName);
+        if (result->ErrorCode != KERR_NONE) {
+            call_part_done(call);
+            continue;
+        }
         const char *path = path_of(call, asked);
         const char *why = !may         ? no_authorizer
                           : has_filter ? "An ACL of this request has ANY or MATCH, which only filters may have"
@@ -293,9 +299,9 @@ void handle_delete_acls(struct call *call)
         struct filter *f = arena_alloc(call->memory, sizeof *f);
         *f = (struct filter){asked->ResourceTypeFilter, asked->PatternTypeFilter, asked->Operation,
                 asked->PermissionType, asked->ResourceNameFilter, asked->PrincipalFilter, asked->HostFilter};
-        result->ErrorCode = may ? KERR_NONE : KERR_SECURITY_DISABLED;
+        result->ErrorCode = (int16_t)(may ? gate(call, 0, f->type, f->name) : KERR_SECURITY_DISABLED);
         result->ErrorMessage = may ? NULL : no_authorizer;
-        if (may)
+        if (result->ErrorCode == KERR_NONE)
             each_match(call, f, delete, &(struct deletion){f, result});
     }
     call_part_done(call);

@@ -4,6 +4,7 @@
 #include "controller/config/manager.h"
 #include "controller/kafka/znodes.h"
 #include "controller/server/apis.h"
+#include "controller/server/gate.h"
 #include "controller/server/new_topic.h"
 #include "controller/server/resources.h"
 #include "controller/server/operation.h"
@@ -118,6 +119,8 @@ static struct fault fault_of_topic(const struct alteration *a)
 static struct fault find_fault(const struct alteration *a)
 {
     struct fault f = fault_of_request(a);
+    if (f.error == KERR_NONE && a->type == RESOURCE_TOPIC)
+        f.error = gate_topic(a->call, OPERATION_ALTER_CONFIGS, a->name);
     if (f.error == KERR_NONE)
         f = fault_of_ops(a);
     if (f.error != KERR_NONE)

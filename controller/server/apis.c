@@ -1,16 +1,13 @@
 #include "controller/server/apis.h"
 #include <errno.h>
 #include <string.h>
+#include "controller/server/dispatch.h"
 
 #define TLS_HANDSHAKE 0x1603 /* its first two bytes */
 
 static void handle_api_versions(struct call *call);
 
-static const struct api {
-    const struct wire_message *request;
-    int16_t max_version; /* Kafka 3.9's; the message may have later ones */
-    void (*handle)(struct call *call);
-} apis[] = {
+static const struct api apis[] = {
         {&ListOffsetsRequest_message, 9, handle_list_offsets},
         {&DeleteRecordsRequest_message, 2, handle_delete_records},
         {&MetadataRequest_message, 12, handle_metadata},
@@ -103,8 +100,11 @@ GArray *server_requests(void)
 {
     GArray *all = g_array_new(FALSE, FALSE, sizeof(struct served_request));
     for (size_t i = 0; i < G_N_ELEMENTS(apis); i++)
-        g_array_append_vals(
-                all, &(struct served_request){unsupported_api_name(apis[i].request->number), true, true}, 1);
+        g_array_append_vals(all,
+                &(struct served_request){unsupported_api_name(apis[i].request->number),
+                        subjects_can_name(apis[i].request->body, -1, KIND_TOPIC),
+                        subjects_can_name(apis[i].request->body, -1, KIND_GROUP)},
+                1);
     return all;
 }
 
@@ -138,7 +138,7 @@ void apis_handle(struct server *s, struct connection *c, const uint8_t *data, si
 {
     struct wire_reader in = wire_reader_of(data, len);
     struct call *call = call_new(s, c, &in);
-    const struct api *api = find_api(call->header.key);
+    const struct api *api = call->api = find_api(call->header.key);
     size_t size = connection_oversized(c);
     if (size >> 16 == TLS_HANDSHAKE)
         refuse_tls(call);
@@ -156,5 +156,5 @@ void apis_handle(struct server *s, struct connection *c, const uint8_t *data, si
     else if (!read_body(call, api, &in))
         unsupported_drop(call, EPROTO, "cannot decode it: %s", in.why);
     else
-        api->handle(call);
+        dispatch_begin(call);
 }

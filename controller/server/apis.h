@@ -3,12 +3,19 @@
  * is not. Network thread. */
 #include "controller/server/call.h"
 
+struct api {
+    const struct wire_message *request;
+    int16_t max_version; /* Kafka 3.9's; the message may have later ones */
+    void (*handle)(struct call *call);
+};
+
 /* Handles a request that has arrived, or closes the connection. */
 void apis_handle(struct server *s, struct connection *c, const uint8_t *data, size_t len);
 
 /* Each is given a call, and answers it now or later. */
 /* metadata.c */
 void handle_metadata(struct call *call);
+bool metadata_wants_all(const struct call *call);
 void handle_describe_cluster(struct call *call);
 /* describe_configs.c, alter_configs.c */
 void handle_describe_configs(struct call *call);

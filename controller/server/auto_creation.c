@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/kafka/lookup.h"
+#include "controller/server/gate.h"
 #include "controller/server/new_topic.h"
 #include "controller/server/operation.h"
 
@@ -164,9 +165,13 @@ static void create_missing_topics(struct call *call)
     }
     bool is_enabled = strcmp(broker_setting(call, "auto.create.topics.enable"), "true") == 0;
     call->pending = 1; /* This keeps the call alive until the loop has ended. */
-    WIRE_FOREACH (topic, response->Topics)
-        if (is_enabled && is_missing(topic))
+    WIRE_FOREACH (topic, response->Topics) {
+        if (!is_enabled || !is_missing(topic))
+            continue;
+        topic->ErrorCode = (int16_t)gate_topic(call, OPERATION_CREATE, topic->Name);
+        if (topic->ErrorCode == KERR_NONE)
             create_topic(call, topic);
+    }
     call_part_done(call);
 }
 

@@ -5,8 +5,9 @@
 #include "controller/kafka/znodes.h"
 #include "fs/base/text.h"
 
-static void call_free(struct call *call)
+void call_free(struct call *call)
 {
+    g_clear_pointer(&call->fault, fault_line_unref);
     connection_unref(call->connection);
     g_ptr_array_unref(call->topics);
     g_hash_table_unref(call->seen);
@@ -32,25 +33,10 @@ struct call *call_new(struct server *s, struct connection *c, struct wire_reader
     return call;
 }
 
-void call_answer(struct call *call)
-{
-    GByteArray *out = g_byte_array_new();
-    response_header_write(&call->header, out);
-    wire_encode(call->header.response, call->header.version, call->response, out);
-    connection_answer(call->connection, out);
-    call_free(call);
-}
-
 void call_part_done(struct call *call)
 {
     if (--call->pending == 0)
         call_answer(call);
-}
-
-void call_drop(struct call *call)
-{
-    connection_answer(call->connection, NULL);
-    call_free(call);
 }
 
 const char *call_text(const struct call *call, const char *text)

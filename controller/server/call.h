@@ -4,6 +4,7 @@
 #include "controller/kafka/broker_metadata.h"
 #include "controller/server/network.h"
 #include "controller/server/server_core.h"
+#include "controller/server/subjects.h"
 #include "controller/wire/header.h"
 #include "controller/wire/messages.h"
 
@@ -16,8 +17,12 @@ struct call {
     struct request_header header;
     const char *principal; /* NULL until the client has logged in */
     bool is_unchecked;     /* Its listener cannot tell who the client is, so no ACL applies. */
+    const struct api *api; /* apis.h */
     const void *request;
-    void *response; /* with its defaults at first */
+    struct subjects subjects;
+    FaultLine *fault;       /* The line of `.state/faults` that the request has met, or NULL. */
+    enum kafka_error error; /* It fails the whole request, which then changes nothing (gate.h). */
+    void *response;         /* with its defaults at first */
     bool all_topics;
     bool describes_broker;               /* `configs` must include the broker's own config */
     GPtrArray *topics;                   /* char*, borrowed: see call_metadata() */
@@ -27,7 +32,7 @@ struct call {
     struct broker_choice *broker_choice; /* for placing new partitions */
     unsigned pending;                    /* parts that are under way */
     void *work;                          /* the handler's own */
-    /* of waiting.c */
+    /* of waiting.c; a wait by a fault also uses `deadline_ms` and `then` */
     int64_t deadline_ms;
     bool asked, ask_again;
     bool (*met)(const struct call *call);
@@ -36,6 +41,7 @@ struct call {
 
 /* Reads the header; its key is -1 if there is none. The body stays in `in`. */
 struct call *call_new(struct server *s, struct connection *c, struct wire_reader *in);
+void call_free(struct call *call);
 /* Sends the response, and frees the call. */
 void call_answer(struct call *call);
 /* One of the `pending` parts is done. The last one answers. */

@@ -3,6 +3,7 @@
 #include <string.h>
 #include "controller/kafka/lookup.h"
 #include "controller/server/apis.h"
+#include "controller/server/gate.h"
 #include "controller/server/new_topic.h"
 #include "controller/server/operation.h"
 #include "controller/server/waiting.h"
@@ -131,10 +132,13 @@ static void grown(struct call *call, void *about, int err, const char *why)
 
 /* ---- the whole ---- */
 
-static struct fault find_refusal(const struct call *call, const char *topic)
+static struct fault find_refusal(struct call *call, const char *topic)
 {
     if (call_counted(call, topic) > 1)
         return refuse(KERR_INVALID_REQUEST, "Duplicate topic in request.");
+    enum kafka_error error = gate_topic(call, OPERATION_ALTER, topic);
+    if (error != KERR_NONE)
+        return refuse(error, NULL);
     if (topic_name_why_bad(topic))
         return refuse(KERR_UNKNOWN_TOPIC_OR_PARTITION, call_format(call, "The topic '%s' does not exist.", topic));
     if (lookup_topic_is_marked(call->server->config.mirror, topic))

@@ -4,6 +4,7 @@
 #include <string.h>
 #include "controller/kafka/lookup.h"
 #include "controller/server/apis.h"
+#include "controller/server/gate.h"
 #include "controller/server/operation.h"
 #include "controller/server/new_topic.h"
 #include "controller/server/waiting.h"
@@ -209,9 +210,9 @@ static void handle_topic(struct call *call, const struct broker_metadata *m, con
 {
     struct topic_assignment *a = topic_assignment_new();
     g_autoptr(GHashTable) configs = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
-    struct fault fault = {0};
+    struct fault fault = {.error = gate_topic(call, OPERATION_CREATE, asked->Name)};
     a->version = 3;
-    if (broker_metadata_find(m, asked->Name))
+    if (fault.error == KERR_NONE && broker_metadata_find(m, asked->Name))
         fault = fault_of_errno(call, asked->Name, EEXIST, NULL);
     WIRE_FOREACH (config, asked->Configs)
         if (fault.error == KERR_NONE && !config->Value)

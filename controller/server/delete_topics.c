@@ -4,6 +4,7 @@
 #include <string.h>
 #include "controller/kafka/lookup.h"
 #include "controller/server/apis.h"
+#include "controller/server/gate.h"
 #include "controller/server/new_topic.h"
 #include "controller/server/operation.h"
 #include "controller/server/waiting.h"
@@ -62,6 +63,14 @@ static void marked(struct call *call, void *about, int err, const char *why)
     part_done(call);
 }
 
+static enum kafka_error why_not_deletable(struct call *call, topic_result *t)
+{
+    enum kafka_error error = t->Name ? gate_topic(call, OPERATION_DELETE, t->Name) : KERR_UNKNOWN_TOPIC_ID;
+    return error != KERR_NONE || broker_metadata_find(call->metadata, t->Name) ? error
+                                                                               : KERR_UNKNOWN_TOPIC_OR_PARTITION;
+}
+
+/* The results are in the order of the request's subjects, which have the names of the topics that came as ids. */
 static void delete_topics(struct call *call)
 {
     const struct broker_metadata *m = call->metadata;
@@ -70,43 +79,20 @@ static void delete_topics(struct call *call)
         call_drop(call);
         return;
     }
+    subjects_resolve(call);
     call->pending = (unsigned)r->Responses.n + 1;
     for (int32_t i = 0; i < r->Responses.n; i++) {
         topic_result *t = &r->Responses.items[i];
-        if (t->ErrorCode == KERR_NONE && !broker_metadata_find(m, t->Name))
-            t->ErrorCode = KERR_UNKNOWN_TOPIC_OR_PARTITION;
+        t->Name = call->subjects.all.items[i].name;
+        t->ErrorCode = (int16_t)why_not_deletable(call, t);
         if (t->ErrorCode != KERR_NONE) {
             part_done(call);
             continue;
         }
+        call_add_topic(call, t->Name);
         operation_run(call, t, plan, /* validate_only= */ false, marked);
     }
     part_done(call);
-}
-
-/* Topics that are named by their ids get their names here. */
-static void find_names(struct call *call)
-{
-    const struct broker_metadata *m = call->metadata;
-    struct DeleteTopicsResponse *r = call->response;
-    g_autoptr(GHashTable) names = g_hash_table_new(g_str_hash, g_str_equal);
-    for (guint i = 0; m && i < m->topics->len; i++) {
-        const struct topic_metadata *t = &g_array_index(m->topics, struct topic_metadata, i);
-        g_hash_table_insert(names, t->topic->id, t->topic->name);
-    }
-    for (int32_t i = 0; i < r->Responses.n; i++) {
-        topic_result *t = &r->Responses.items[i];
-        char id[23];
-        if (t->Name)
-            continue;
-        uuid_to_text(t->TopicId.bytes, id);
-        t->Name = call_text(call, g_hash_table_lookup(names, id));
-        if (t->Name)
-            call_add_topic(call, t->Name);
-        else
-            t->ErrorCode = KERR_UNKNOWN_TOPIC_ID;
-    }
-    delete_topics(call);
 }
 
 static void add_result(struct call *call, const char *name, const struct wire_uuid *id, enum kafka_error error)
@@ -142,15 +128,12 @@ void handle_delete_topics(struct call *call)
 {
     const struct DeleteTopicsRequest *q = call->request;
     enum kafka_error refusal = find_refusal(call);
-    bool by_id = false;
     for (int32_t i = 0; i < q->TopicNames.n; i++)
         add_result(call, q->TopicNames.items[i], NULL, refusal);
-    for (int32_t i = 0; i < q->Topics.n; i++) {
+    for (int32_t i = 0; i < q->Topics.n; i++)
         add_result(call, q->Topics.items[i].Name, &q->Topics.items[i].TopicId, refusal);
-        by_id |= !q->Topics.items[i].Name;
-    }
     if (refusal != KERR_NONE)
         call_answer(call);
     else
-        call_metadata(call, by_id, by_id ? find_names : delete_topics);
+        call_metadata(call, call->subjects.has_ids, delete_topics);
 }

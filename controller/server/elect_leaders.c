@@ -4,6 +4,7 @@
 #include <string.h>
 #include "controller/kafka/lookup.h"
 #include "controller/server/apis.h"
+#include "controller/server/gate.h"
 #include "controller/server/operation.h"
 #include "controller/server/waiting.h"
 
@@ -82,10 +83,12 @@ static partition_result *add_result(const struct call *call, const char *topic, 
     return p;
 }
 
-static void answer_partition(const struct call *call, const char *topic, int32_t partition, bool only_needed)
+static void answer_partition(struct call *call, const char *topic, int32_t partition, bool only_needed)
 {
     const char *message = NULL;
-    enum kafka_error error = find_refusal(call, topic, partition, &message);
+    enum kafka_error error = gate_topic(call, 0, topic);
+    if (error == KERR_NONE)
+        error = find_refusal(call, topic, partition, &message);
     if (only_needed && error == KERR_ELECTION_NOT_NEEDED)
         return;
     partition_result *p = add_result(call, topic, partition);
@@ -281,5 +284,6 @@ void handle_elect_leaders(struct call *call)
         r->ErrorCode = KERR_UNKNOWN_SERVER_ERROR;
     for (int32_t i = 0; i < q->TopicPartitions.n; i++)
         call_add_topic(call, q->TopicPartitions.items[i].Topic);
-    call_metadata(call, q->TopicPartitions.n < 0 && r->ErrorCode == KERR_NONE, elect_leaders);
+    call_metadata(
+            call, q->TopicPartitions.n < 0 && r->ErrorCode == KERR_NONE && call->error == KERR_NONE, elect_leaders);
 }

@@ -9,6 +9,7 @@
 #include "controller/readers/stored_groups.h"
 #include "controller/server/apis.h"
 #include "controller/server/coordinators.h"
+#include "controller/server/gate.h"
 #include "controller/server/operation.h"
 #include "fs/base/text.h"
 
@@ -192,10 +193,11 @@ static void change_answer(struct offsets_change *c)
 /* The topic must have all its partitions in the response, because the edit points into their array. */
 static void add_edit(struct offsets_change *c, const struct edit *e)
 {
-    if (partition_exists(c->call->server->config.mirror, c->topics, e->topic, e->partition))
-        *wire_add(c->call->memory, c->edits) = *e;
-    else
+    *e->error = (int16_t)gate_topic(c->call, OPERATION_READ, e->topic);
+    if (*e->error == KERR_NONE && !partition_exists(c->call->server->config.mirror, c->topics, e->topic, e->partition))
         *e->error = KERR_UNKNOWN_TOPIC_OR_PARTITION;
+    if (*e->error == KERR_NONE)
+        *wire_add(c->call->memory, c->edits) = *e;
 }
 
 static void set_errors(const struct offsets_change *c, enum kafka_error error)
@@ -314,7 +316,8 @@ static bool keeps_an_offset(const struct offsets_change *c, struct group *g)
     struct mirror *tree = call->server->config.mirror;
     stored_group_read_offsets(tree, call->memory, g);
     WIRE_FOREACH (p, g->offsets) {
-        bool is_named = call_counted(call, call_partition_key(call, p->topic, p->partition)) > 0;
+        bool is_named = call_counted(call, call_partition_key(call, p->topic, p->partition)) > 0 &&
+                        gate_topic(call, OPERATION_READ, p->topic) == KERR_NONE;
         if (!is_named && partition_exists(tree, c->topics, p->topic, p->partition))
             return true;
     }

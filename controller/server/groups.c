@@ -3,6 +3,7 @@
 #include "controller/readers/stored_groups.h"
 #include "controller/server/apis.h"
 #include "controller/server/coordinators.h"
+#include "controller/server/gate.h"
 #include "controller/server/operation.h"
 
 /* As for topics in metadata.c: Read, Delete and Describe. */
@@ -13,6 +14,13 @@
 static const char *protocol_type(const struct group *g)
 {
     return g->members.n > 0 ? "consumer" : "";
+}
+
+static enum kafka_error why_not_served(
+        struct call *call, const struct coordinators *c, int8_t operation, const char *id)
+{
+    enum kafka_error error = gate_group(call, operation, id);
+    return error != KERR_NONE || coordinators_is_local(c, id) ? error : KERR_NOT_COORDINATOR;
 }
 
 /* ---- ListGroups ---- */
@@ -109,10 +117,9 @@ void handle_describe_groups(struct call *call)
             continue;
         struct DescribeGroupsResponse_DescribedGroup *described = wire_add(call->memory, r->Groups);
         described->GroupId = *id;
-        if (coordinators_is_local(&coordinators, *id))
+        described->ErrorCode = (int16_t)why_not_served(call, &coordinators, OPERATION_DESCRIBE, *id);
+        if (described->ErrorCode == KERR_NONE)
             describe_group(call, described);
-        else
-            described->ErrorCode = KERR_NOT_COORDINATOR;
     }
     call_answer(call);
 }
@@ -160,10 +167,9 @@ void handle_delete_groups(struct call *call)
             wire_add(call->memory, r->Results)->GroupId = *id;
     call->pending = 1;
     WIRE_FOREACH (result, r->Results) {
-        if (!coordinators_is_local(&coordinators, result->GroupId)) {
-            result->ErrorCode = KERR_NOT_COORDINATOR;
+        result->ErrorCode = (int16_t)why_not_served(call, &coordinators, OPERATION_DELETE, result->GroupId);
+        if (result->ErrorCode != KERR_NONE)
             continue;
-        }
         call->pending++;
         operation_run(call, result, plan_deletion, /* validate_only= */ false, deleted);
     }

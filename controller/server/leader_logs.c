@@ -8,6 +8,7 @@
 #include "controller/config/manager.h"
 #include "controller/kafka/staged.h"
 #include "controller/server/apis.h"
+#include "controller/server/gate.h"
 #include "controller/server/new_topic.h"
 #include "controller/server/operation.h"
 #include "fs/base/clock.h"
@@ -183,17 +184,20 @@ static bool policy_deletes(const struct running_broker *b, const char *topic)
     return !lines || g_regex_match_simple("^cleanup\\.policy=.*delete", lines, G_REGEX_MULTILINE, 0);
 }
 
-static enum kafka_error delete_records(const struct call *call, const struct running_broker *b, const char *topic,
+static enum kafka_error delete_records(struct call *call, const struct running_broker *b, const char *topic,
         const struct DeleteRecordsRequest_DeleteRecordsPartition *asked, int64_t *ret_low_watermark, bool *ret_raises)
 {
     struct replica_view view;
     int32_t partition = asked->PartitionIndex;
     const struct partition_state *state = metadata_cache_partition(broker_metadata(b->core), topic, partition);
+    enum kafka_error error = gate_topic(call, OPERATION_DELETE, topic);
+    if (error != KERR_NONE)
+        return error;
     if (!state)
         return KERR_UNKNOWN_TOPIC_OR_PARTITION;
     if (topic_is_internal(topic))
         return KERR_INVALID_TOPIC_EXCEPTION;
-    enum kafka_error error = find_refusal(b, topic, partition, ANY_EPOCH, false, &view);
+    error = find_refusal(b, topic, partition, ANY_EPOCH, false, &view);
     if (error != KERR_NONE)
         return error;
     if (!policy_deletes(b, topic))

@@ -3,6 +3,7 @@
 #include "controller/broker/broker.h"
 #include "controller/kafka/staged.h"
 #include "controller/server/apis.h"
+#include "controller/server/gate.h"
 
 /* ---- DescribeLogDirs. No disk is looked at: a log here has the size that it had when its log dir was opened, or
  * else its staged size. Only a staged disk has a capacity. ---- */
@@ -123,9 +124,10 @@ static void move_logs(struct call *call, const struct running_broker *b, const c
         moved_topic *t = find_result(call, places, asked->Name);
         struct AlterReplicaLogDirsResponse_AlterReplicaLogDirPartitionResult *p = wire_add(call->memory, t->Partitions);
         int32_t partition = p->PartitionIndex = asked->Partitions.items[i];
-        enum kafka_error error = call->server->config.refusal
-                                         ? KERR_CLUSTER_AUTHORIZATION_FAILED
-                                         : broker_alter_log_dir(b->core, asked->Name, partition, path, gen);
+        enum kafka_error error =
+                call->server->config.refusal ? KERR_CLUSTER_AUTHORIZATION_FAILED : gate_topic(call, 0, asked->Name);
+        if (error == KERR_NONE)
+            error = broker_alter_log_dir(b->core, asked->Name, partition, path, gen);
         if (error == KERR_REPLICA_NOT_AVAILABLE &&
                 !metadata_cache_partition(broker_metadata(b->core), asked->Name, partition))
             error = KERR_UNKNOWN_TOPIC_OR_PARTITION;

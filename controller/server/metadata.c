@@ -155,7 +155,7 @@ static void add_asked_topics(const struct call *call, const struct broker_metada
 
 /* ---- Metadata ---- */
 
-static bool wants_all(const struct call *call)
+bool metadata_wants_all(const struct call *call)
 {
     const struct MetadataRequest *q = call->request;
     return q->Topics.n < 0 || (q->Topics.n == 0 && call->header.version == 0);
@@ -174,9 +174,10 @@ static void answer_metadata(struct call *call)
     ADD_BROKERS(call, reachable, r->Brokers, NodeId);
     r->ClusterId = find_cluster_id(call);
     r->ControllerId = m->controller_id;
+    subjects_resolve(call);
     if (q->IncludeClusterAuthorizedOperations)
         r->ClusterAuthorizedOperations = ALL_CLUSTER_OPERATIONS;
-    for (guint i = 0; wants_all(call) && i < m->topics->len; i++)
+    for (guint i = 0; metadata_wants_all(call) && i < m->topics->len; i++)
         add_known_topic(call, m, reachable, &g_array_index(m->topics, struct topic_metadata, i));
     add_asked_topics(call, m, reachable);
     auto_creation_answer(call);
@@ -199,7 +200,7 @@ void handle_metadata(struct call *call)
     }
     for (int32_t i = 0; i < q->Topics.n && !by_id; i++)
         call_add_topic(call, q->Topics.items[i].Name);
-    call_metadata(call, by_id || wants_all(call), answer_metadata);
+    call_metadata(call, by_id || metadata_wants_all(call), answer_metadata);
 }
 
 /* ---- DescribeCluster ---- */

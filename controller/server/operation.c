@@ -49,7 +49,9 @@ static void submit(struct operation *o, bool validate_only)
     const struct server *server = o->call->server;
     __attribute__((cleanup(plan_clear))) struct plan plan = {0};
     o->rounds++;
-    if (server->config.refusal)
+    if (o->call->error != KERR_NONE)
+        plan_refuse_with(&plan, EACCES, NULL);
+    else if (server->config.refusal)
         plan_refuse(&plan, EROFS, "%s", server->config.refusal);
     else
         o->plan(&server->admin, o->about, &plan);

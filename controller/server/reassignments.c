@@ -5,6 +5,7 @@
 #include <string.h>
 #include "controller/kafka/lookup.h"
 #include "controller/server/apis.h"
+#include "controller/server/gate.h"
 #include "controller/server/operation.h"
 #include "fs/tree/path.h"
 
@@ -68,7 +69,7 @@ static void validate(const struct call *call, const char *topic, const struct pa
 /* Each attempt judges anew. */
 static void plan(const struct admin *admin, void *about, struct plan *ret)
 {
-    const struct call *call = about;
+    struct call *call = about;
     const struct AlterPartitionReassignmentsRequest *q = call->request;
     struct AlterPartitionReassignmentsResponse *r = call->response;
     g_autoptr(Bytes) stored = lookup_data(admin->mirror, REASSIGN_PARTITIONS);
@@ -85,7 +86,9 @@ static void plan(const struct admin *admin, void *about, struct plan *ret)
                             : topic_cache_partition(topics, admin->mirror, t->Name, asked->PartitionIndex, NULL);
             g_autoptr(BrokerIds) target =
                     asked->Replicas.n < 0 ? NULL : broker_ids_new(asked->Replicas.items, (size_t)asked->Replicas.n);
-            validate(call, t->Name, now, target, listed, p);
+            fail(p, gate_topic(call, 0, t->Name), NULL);
+            if (p->ErrorCode == KERR_NONE)
+                validate(call, t->Name, now, target, listed, p);
             if (p->ErrorCode == KERR_NONE)
                 reassignment_add(entries, t->Name, asked->PartitionIndex, target);
         }
@@ -134,7 +137,7 @@ void handle_alter_partition_reassignments(struct call *call)
 {
     const struct AlterPartitionReassignmentsRequest *q = call->request;
     struct AlterPartitionReassignmentsResponse *r = call->response;
-    if (!call_is_for_controller(call)) {
+    if (call->error == KERR_NONE && !call_is_for_controller(call)) {
         r->ErrorCode = KERR_NOT_CONTROLLER;
         call_answer(call);
         return;

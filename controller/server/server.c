@@ -3,6 +3,7 @@
 #include "controller/server/addresses.h"
 #include "controller/server/admission.h"
 #include "controller/server/apis.h"
+#include "controller/server/dispatch.h"
 #include "controller/server/server_core.h"
 #include "controller/server/waiting.h"
 
@@ -18,7 +19,8 @@ static void handle(void *ctx, struct connection *c, const uint8_t *data, size_t 
 
 static int tick(void *ctx)
 {
-    return waiting_tick(ctx);
+    int stalled = dispatch_tick(ctx), waiting = waiting_tick(ctx);
+    return stalled < 0 || (waiting >= 0 && waiting < stalled) ? waiting : stalled;
 }
 
 static void look(void *arg)
@@ -34,6 +36,13 @@ static void updated(void *ctx)
     struct server *s = ctx;
     if (atomic_load(&s->n_waiting) > 0 && !atomic_exchange(&s->told, true))
         network_post(s->network, look, s);
+}
+
+/* The network thread ticks after each post, which lets the calls go on whose line has been removed. */
+static void faults_changed(void *ctx, gen_t gen)
+{
+    struct server *s = ctx;
+    network_post(s->network, look, s);
 }
 
 struct clients_port server_port(struct server *s)
@@ -53,6 +62,8 @@ struct server *server_new(const struct server_config *config)
     pthread_mutex_init(&s->lock, NULL);
     s->addresses = g_hash_table_new_full(g_direct_hash, g_direct_equal, NULL, addresses_free);
     s->waiting = g_ptr_array_new();
+    s->stalled = g_ptr_array_new();
+    faults_observe(config->faults, faults_changed, s);
     s->network = network_new(&(struct network_config){.ctx = s, .admits = admits, .handle = handle, .tick = tick});
     return s;
 }
@@ -79,6 +90,7 @@ void server_free(struct server *s)
         return;
     network_free(s->network);
     g_ptr_array_unref(s->waiting);
+    g_ptr_array_unref(s->stalled);
     g_hash_table_unref(s->addresses);
     pthread_mutex_destroy(&s->lock);
     g_free(s->address);

@@ -9,6 +9,8 @@
  *   admission.c which local users may connect
  *   call.c      a request with its answer
  *   apis.c      which requests there are
+ *   dispatch.c  faults that delay or drop a request, and the log of requests
+ *   gate.c      whether a request may touch a resource; failures.c puts the error into the response
  *   operation.c runs the admin operations that the mount also uses
  *   waiting.c   requests that are answered when the broker has heard of a change
  *   the others  the requests, by what they are about

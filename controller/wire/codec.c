@@ -228,6 +228,7 @@ struct encoder {
     GByteArray *out;
     int version;
     bool flexible;
+    int16_t *first_error;
 };
 
 static void write_struct(const struct encoder *e, const struct wire_struct *s, const void *body);
@@ -294,6 +295,8 @@ static void write_value(const struct encoder *e, const struct wire_field *f, boo
         break;
     case WIRE_INT16:
     case WIRE_UINT16:
+        if (f->role == ROLE_ERROR && *e->first_error == 0)
+            *e->first_error = *(const int16_t *)value;
         wire_write_int(e->out, *(const int16_t *)value, 2);
         break;
     case WIRE_INT32:
@@ -381,11 +384,20 @@ static void write_struct(const struct encoder *e, const struct wire_struct *s, c
     }
 }
 
-void wire_encode(const struct wire_message *message, int version, const void *body, GByteArray *out)
+int16_t wire_encode(const struct wire_message *message, int version, const void *body, GByteArray *out)
 {
     assert(wire_has(message->versions, version));
-    const struct encoder e = {out, version, wire_has(message->flexible, version)};
+    int16_t first_error = 0;
+    const struct encoder e = {out, version, wire_has(message->flexible, version), &first_error};
     write_struct(&e, message->body, body);
+    return first_error;
+}
+
+int32_t wire_values(const struct wire_field *f, int version, const void *body, char **ret_first)
+{
+    const any_array *a = (const void *)((const char *)body + f->offset);
+    *ret_first = f->array ? a->items : (char *)body + f->offset;
+    return !wire_has(f->versions, version) || f->pointer ? 0 : f->array ? MAX(a->n, 0) : 1;
 }
 
 bool wire_get(const struct wire_struct *s, const void *body, const char *name, enum wire_type type, void *ret)

@@ -58,6 +58,28 @@ enum wire_type {
     WIRE_STRUCT,
 };
 
+/* What a field means, for code that treats all requests alike (server/subjects.h, server/failures.h). */
+enum wire_role {
+    ROLE_NONE,
+    ROLE_ERROR,
+    ROLE_ERROR_MESSAGE,
+    ROLE_MINUS_ONE,        /* It is -1 in a result that has failed. */
+    ROLE_KEY,              /* It tells which result this is. */
+    ROLE_REPEATS_ERROR,    /* The results in this array repeat an error of the whole request. */
+    ROLE_IN_REQUEST_ORDER, /* The results in this array have no names. */
+    ROLE_VALIDATE_ONLY,
+    ROLE_TOPIC_ID,
+    /* A string with one of the remaining roles is the name of such a thing. */
+    ROLE_TOPIC,
+    ROLE_GROUP,
+    ROLE_USER,
+    ROLE_TRANSACTIONAL_ID,
+    ROLE_ENTITY,
+    ROLE_CONFIG_RESOURCE,
+    ROLE_ACL_RESOURCE,
+    ROLE_COORDINATOR_KEY,
+};
+
 struct wire_field {
     const char *name;
     size_t offset; /* in the struct */
@@ -66,6 +88,7 @@ struct wire_field {
     int tag;             /* -1: none */
     struct wire_versions versions, nullable;
     const struct wire_struct *of;
+    enum wire_role role;
 };
 
 struct wire_struct {
@@ -113,7 +136,9 @@ size_t wire_item_size(const struct wire_field *f);
 bool wire_is_set(const struct wire_struct *s, const struct wire_field *f, const void *body);
 /* Copies the field of this name and type. False, with `ret` unchanged: the struct has none. */
 bool wire_get(const struct wire_struct *s, const void *body, const char *name, enum wire_type type, void *ret);
-/* Appends it. */
-void wire_encode(const struct wire_message *message, int version, const void *body, GByteArray *out);
+/* Returns how many values a field has in this version, and where the first is. One that is no array has one. */
+int32_t wire_values(const struct wire_field *f, int version, const void *body, char **ret_first);
+/* Appends it. Returns the first error code other than 0 that it has written, or 0. */
+int16_t wire_encode(const struct wire_message *message, int version, const void *body, GByteArray *out);
 /* Appends a number of `size` bytes, for what stands around a message. */
 void wire_write_int(GByteArray *out, int64_t value, unsigned size);

@@ -15,7 +15,8 @@ import sys
 SCALARS = {'bool': ('bool', 'BOOL'), 'int8': ('int8_t', 'INT8'), 'int16': ('int16_t', 'INT16'),
            'uint16': ('uint16_t', 'UINT16'), 'int32': ('int32_t', 'INT32'), 'int64': ('int64_t', 'INT64'),
            'float64': ('double', 'FLOAT64'), 'uuid': ('struct wire_uuid', 'UUID'), 'string': ('const char *', 'STRING')}
-FIELD = re.compile(r'( *)(\w+) (\[\])?(\w+) ([\d+-]+)(?: nullable ([\d+-]+))?(?: =(\S*))?(?: tag (\d+) \(([\d+-]+)\))?')
+FIELD = re.compile(r'( *)(\w+) (\[\])?(\w+) ([\d+-]+)(?: nullable ([\d+-]+))?(?: =(\S*))?(?: tag (\d+) \(([\d+-]+)\))?'
+                   r'(?: role (\w+))?')
 HEADER = re.compile(r'### (\w+): (\w+) (\d+), versions ([\d+-]+), flexible ([\d+-]+|none)')
 ALL, NONE = 127, '{1, 0}'
 
@@ -30,7 +31,8 @@ def versions(text):
 
 class Field:
     def __init__(self, match):
-        _, self.name, self.array, self.type, used, nullable, self.default, tag, tagged = match.groups()
+        _, self.name, self.array, self.type, used, nullable, self.default, tag, tagged, role = match.groups()
+        self.role = role or {'ErrorCode': 'error', 'ErrorMessage': 'error_message'}.get(self.name, 'none')
         self.versions, self.nullable, self.tag = versions(used), versions(nullable), int(tag or -1)
         if tagged not in (None, used):
             sys.exit(f'{self.name}: has a tag in some versions only')
@@ -60,7 +62,7 @@ class Field:
         out = [f'"{self.name}"', f'offsetof(struct {owner}, {self.name})',
                'WIRE_' + (SCALARS[self.type][1] if not self.struct else 'STRUCT'), 'true' if self.array else 'false',
                'true' if self.pointer else 'false', str(self.tag), self.versions, self.nullable,
-               f'&{self.struct.name}_struct' if self.struct else 'NULL']
+               f'&{self.struct.name}_struct' if self.struct else 'NULL', 'ROLE_' + self.role.upper()]
         return '    {' + ', '.join(out) + '},\n'
 
 
