@@ -52,12 +52,12 @@ static void fail(const struct call *call, const struct wire_struct *s, char *bod
 }
 
 /* The patterns that a result, or a result inside it, has yet to match. */
-struct selection {
+struct open_patterns {
     enum kafka_error error;
     const char *topic, *group;
 };
 
-static struct selection narrow(struct selection open, const char *kind, const char *name)
+static struct open_patterns narrow(struct open_patterns open, const char *kind, const char *name)
 {
     if (name && strcmp(kind, KIND_TOPIC) == 0 && fault_pattern_matches(open.topic, name))
         open.topic = NULL;
@@ -66,7 +66,7 @@ static struct selection narrow(struct selection open, const char *kind, const ch
     return open;
 }
 
-static void fail_selected(const struct call *call, const struct wire_struct *s, char *body, struct selection open)
+static void fail_selected(const struct call *call, const struct wire_struct *s, char *body, struct open_patterns open)
 {
     FOREACH_FIELD (f, s, call)
         if (f->role >= ROLE_TOPIC)
@@ -88,6 +88,6 @@ static void fail_selected(const struct call *call, const struct wire_struct *s, 
 void failures_put(const struct call *call, enum kafka_error error, const char *topic, const char *group)
 {
     fail_selected(call, call->header.response->body, call->response,
-            (struct selection){
+            (struct open_patterns){
                     error, can_name(call, KIND_TOPIC) ? topic : NULL, can_name(call, KIND_GROUP) ? group : NULL});
 }
