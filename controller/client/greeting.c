@@ -13,7 +13,6 @@
 /* A request needs time to reach the broker before the session ends. */
 #define SESSION_MARGIN_MS 30000
 /* The error code of a SaslHandshake at a listener without SASL. */
-#define ILLEGAL_SASL_STATE 34
 
 int greeting_version(const struct greeting *g, const struct wire_message *request, int min)
 {
@@ -69,7 +68,7 @@ static int refuse_sasl(const struct security *s, char **ret_why)
 
 static int refuse_mechanism(const struct security *s, const struct SaslHandshakeResponse *r, char **ret_why)
 {
-    if (r->ErrorCode == ILLEGAL_SASL_STATE)
+    if (r->ErrorCode == KERR_ILLEGAL_SASL_STATE)
         return refuse_sasl(s, ret_why);
     g_autoptr(GString) offered = g_string_new(NULL);
     for (int32_t i = 0; i < r->Mechanisms.n; i++)

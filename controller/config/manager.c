@@ -46,6 +46,7 @@ struct config_manager *config_manager_new(
     m->topics = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, topic_state_free);
     m->throttles = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, topic_throttle_free);
     m->entities = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, free_map);
+    m->users = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, free_map);
     m->level_paths[LEVEL_DEFAULT] = g_strdup("brokers/" ENTITY_DEFAULT);
     m->level_paths[LEVEL_BROKER] = g_strdup_printf("brokers/%d", config->broker_id);
     m->last_read = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, free_data);
@@ -66,6 +67,7 @@ void config_manager_free(struct config_manager *m)
     g_hash_table_unref(m->last_read);
     g_free(m->level_paths[LEVEL_DEFAULT]);
     g_free(m->level_paths[LEVEL_BROKER]);
+    g_hash_table_unref(m->users);
     g_hash_table_unref(m->entities);
     g_hash_table_unref(m->throttles);
     g_hash_table_unref(m->topics);

@@ -36,6 +36,7 @@ struct config_manager {
     guint topics_full;     /* when there are so many, those of deleted topics are removed */
     GHashTable *throttles; /* topic -> struct topic_throttle; none is empty */
     GHashTable *entities;  /* path of a client, user, pair or ip -> its configuration in force (char* -> char*) */
+    GHashTable *users;     /* The same for each user, by the decoded name. A login looks up its credential here. */
     struct quota_table *quotas;
     struct notification_listener *listener;
     char *level_paths[N_BROKER_LEVELS]; /* the two broker entities that apply to this broker */

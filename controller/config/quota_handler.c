@@ -1,5 +1,6 @@
 /* The handlers of users, clients, their pairs, and ips (UserConfigHandler, ClientIdConfigHandler, IpConfigHandler). */
 #include "controller/config/manager_core.h"
+#include "controller/config/node_name.h"
 
 /* Parsed values; NULL if one is bad and the old ones stay. `lenient`: bad ones are left out. */
 static GHashTable *read_values(struct config_manager *m, const struct config_entity *e, bool lenient)
@@ -34,6 +35,14 @@ static const char *value_of(GHashTable *values, const char *key)
     return values ? g_hash_table_lookup(values, key) : NULL;
 }
 
+static void keep(GHashTable *table, const char *key, GHashTable *values)
+{
+    if (g_hash_table_size(values) > 0)
+        g_hash_table_insert(table, g_strdup(key), g_hash_table_ref(values));
+    else
+        g_hash_table_remove(table, key);
+}
+
 void quota_handler_apply(struct config_manager *m, const struct config_entity *e, bool start)
 {
     g_autoptr(GHashTable) values = read_values(m, e, start);
@@ -47,8 +56,8 @@ void quota_handler_apply(struct config_manager *m, const struct config_entity *e
     }
     if (e->kind != ENTITY_IP)
         quota_table_set(m->quotas, e, values);
-    if (g_hash_table_size(values) > 0)
-        g_hash_table_insert(m->entities, g_strdup(e->path), g_hash_table_ref(values));
-    else
-        g_hash_table_remove(m->entities, e->path);
+    keep(m->entities, e->path, values);
+    g_autofree char *user = e->kind == ENTITY_USER ? quota_real_name(e->name) : NULL;
+    if (user)
+        keep(m->users, user, values);
 }

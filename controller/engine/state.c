@@ -2,6 +2,8 @@
 #include "controller/engine/state.h"
 #include <errno.h>
 #include <semaphore.h>
+#include <string.h>
+#include "controller/config/logins.h"
 #include "controller/engine/commands.h"
 #include "controller/engine/incarnation.h"
 
@@ -35,6 +37,26 @@ static char *why_unreachable(const struct incarnation *inc)
     return inc->has_old_registration ? g_strdup("it could not register its new listeners; restart it") : NULL;
 }
 
+static bool requires_login(const struct incarnation *inc, const struct broker_endpoint *e)
+{
+    const char *mechanisms[N_MECHANISMS + 1];
+    return logins_mechanisms(inc->configs, e->listener, e->security_protocol, mechanisms);
+}
+
+/* A client that is given only an address cannot log in, so the endpoint is the first one that needs no login. */
+static void describe_listeners(const struct incarnation *inc, struct hosted_view *view)
+{
+    view->endpoint = inc->n_endpoints > 0 ? &inc->endpoints[0] : NULL;
+    for (size_t k = inc->n_endpoints; k-- > 0;)
+        if (!requires_login(inc, &inc->endpoints[k]))
+            view->endpoint = &inc->endpoints[k];
+    for (size_t k = inc->n_ports; k-- > 0;) {
+        const struct broker_endpoint *e = &inc->ports[k];
+        if (e->port > 0 && strcmp(e->security_protocol, "PLAINTEXT") != 0 && !requires_login(inc, e))
+            view->unchecked = e;
+    }
+}
+
 static void inspect_one(struct inspection *i, const struct hosted_broker *h)
 {
     const struct incarnation *inc = h->now;
@@ -54,7 +76,8 @@ static void inspect_one(struct inspection *i, const struct hosted_broker *h)
         view.why_unreachable = unreachable;
         view.now =
                 (struct running_broker){inc->core, inc->configs, inc->paths, inc->n_dirs, h->engine->config.full_logs};
-        view.endpoint = h->state == HOSTED_RUNNING && inc->n_endpoints > 0 ? &inc->endpoints[0] : NULL;
+        if (h->state == HOSTED_RUNNING)
+            describe_listeners(inc, &view);
         view.online = online;
         view.deletion_paused = inc->core && broker_deletion_paused(inc->core);
         for (size_t k = 0; k < inc->n_dirs; k++)

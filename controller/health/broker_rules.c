@@ -133,6 +133,13 @@ void judge_config_refused(struct judging *j)
             add_for_node(j, b->id, b->refused);
 }
 
+void judge_listener_unchecked(struct judging *j)
+{
+    WIRE_FOREACH (b, j->snapshot->brokers)
+        if (b->unchecked)
+            add_for_node(j, b->id, b->unchecked);
+}
+
 void judge_entity_pending(struct judging *j)
 {
     WIRE_FOREACH (path, j->snapshot->pending_entities)

@@ -70,6 +70,8 @@ const struct health_rule health_rules[] = {
         "config", "is PENDING", "are PENDING", .file = ALL_PROBLEMS},
     {"deletion-paused", PROBLEM_NOTE, SUBJECT_TOPIC, judge_deletion_paused, 0,
         "topic deletion", "is paused", "are paused", ALL_PROBLEMS, .counts = true},
+    {"listener-unchecked", PROBLEM_NOTE, SUBJECT_BROKER, judge_listener_unchecked, 0,
+        "broker", "has a listener that checks no login", "have listeners that check no login", .file = ALL_PROBLEMS},
     {"offsets-topic-one-replica", PROBLEM_NOTE, SUBJECT_TOPIC, judge_offsets_topic_one_replica, 0,
         .one = OFFSETS_TOPIC " has only one replica", .file = ".state/views/partitions"},
 };

@@ -20,7 +20,7 @@ typedef void rule_function(struct judging *j);
 rule_function judge_store_failed;
 rule_function judge_cluster_unreachable, judge_no_controller, judge_broker_unreachable, judge_log_dir_offline;
 rule_function judge_broker_down, judge_voter_absent, judge_disk_full, judge_certificate_expiring, judge_metadata;
-rule_function judge_config_refused, judge_entity_pending, judge_broker_file_unused;
+rule_function judge_config_refused, judge_entity_pending, judge_broker_file_unused, judge_listener_unchecked;
 
 /* topic_rules.c */
 rule_function judge_partition_offline, judge_partition_under_min_isr, judge_partition_under_replicated;

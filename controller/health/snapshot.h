@@ -41,6 +41,7 @@ struct broker_health {
     const char *failure; /* why it does not respond although it is listed, or why a hosted one has failed; or NULL */
     const char *offline_dir; /* the first one, or NULL */
     const char *refused;     /* the configs that a hosted broker has refused, with the reasons; or NULL */
+    const char *unchecked;   /* which listener of a hosted broker checks no client, and why; or NULL */
     int64_t leaders, replicas;
     int64_t rates[2]; /* its replication rates as a leader and as a follower */
     /* These describe its fullest disk. */

@@ -29,6 +29,8 @@ struct hosted_view {
     bool replication_paused, deletion_paused;
     bool is_raw, is_adopted;                /* the mount has -o raw, or -o adopt */
     const struct broker_endpoint *endpoint; /* where it serves clients; NULL: nowhere */
+    /* Its first listener that would require TLS or a login in Kafka, but admits every client here; or NULL. */
+    const struct broker_endpoint *unchecked;
     GPtrArray *log_dirs;       /* char *: those of its properties file, as last read; never changed, and may be NULL */
     struct running_broker now; /* all zero while it is stopped; `core` is NULL until it has started */
     const bool *online;        /* for each of its log dirs */

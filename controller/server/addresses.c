@@ -64,11 +64,11 @@ static int bind_socket(const char *address, int32_t *port)
     return rc;
 }
 
-static int listen_at(struct server *s, int32_t id, const struct reservation *r)
+static int listen_at(struct server *s, int32_t id, const struct reservation *r, const struct broker_endpoint *e)
 {
     int32_t port = r->port;
     allow_reuse(r->fd, true);
-    int rc = network_listen(s->network, id, r->listener, s->address, &port);
+    int rc = network_listen(s->network, id, e->listener, e->security_protocol, s->address, &port);
     allow_reuse(r->fd, false);
     return rc;
 }
@@ -81,7 +81,7 @@ static int32_t reserve(
     if (fd < 0)
         return fd;
     struct reservation r = {.listener = g_strdup(e->listener), .configured = e->port, .port = port, .fd = fd};
-    int rc = listen_at(s, id, &r);
+    int rc = listen_at(s, id, &r, e);
     if (rc < 0) {
         reservation_clear(&r);
         return rc;
@@ -131,7 +131,7 @@ static int32_t open_listener(struct server *s, int32_t id, GArray *reservations,
         const struct reservation *r = &g_array_index(reservations, struct reservation, i);
         if (!is_for(r, e))
             continue;
-        if (listen_at(s, id, r) == 0)
+        if (listen_at(s, id, r, e) == 0)
             return r->port;
         g_array_remove_index_fast(reservations, i);
         break;

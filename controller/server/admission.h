@@ -1,6 +1,6 @@
 #pragma once
 /*
- * Hosted brokers ask for no login, and every local user can reach a loopback port. So without -o listen, they admit
+ * Most listeners ask for no login, and every local user can reach a loopback port. So without -o listen, brokers admit
  * only the daemon's user, the user of -o uid, and root. The kernel tells who owns the client's socket (sock_diag(7)).
  * If it does not, nobody is admitted.
  */

@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/server/dispatch.h"
+#include "controller/server/authenticator.h"
 
 #define TLS_HANDSHAKE 0x1603 /* its first two bytes */
 
@@ -41,6 +42,8 @@ static const struct api apis[] = {
         {&AlterConfigsRequest_message, 2, handle_alter_configs},
         {&IncrementalAlterConfigsRequest_message, 1, handle_incremental_alter_configs},
         {&DescribeClusterRequest_message, 1, handle_describe_cluster},
+        {&SaslHandshakeRequest_message, 1, handle_sasl_handshake},
+        {&SaslAuthenticateRequest_message, 2, handle_sasl_authenticate},
 };
 
 /* ApiVersionsRequest.isValid */
@@ -140,12 +143,15 @@ void apis_handle(struct server *s, struct connection *c, const uint8_t *data, si
     struct call *call = call_new(s, c, &in);
     const struct api *api = call->api = find_api(call->header.key);
     size_t size = connection_oversized(c);
+    authenticator_identify(call);
     if (size >> 16 == TLS_HANDSHAKE)
         refuse_tls(call);
     else if (size > 0)
-        unsupported_drop(call, EMSGSIZE, "a request may have at most %zu bytes", MAX_REQUEST);
+        unsupported_drop(call, EMSGSIZE, "a request may have at most %zu bytes", connection_limit(c));
     else if (in.why)
         unsupported_drop(call, EPROTO, "cannot decode the header: %s", in.why);
+    else if (authenticator_refusal(call))
+        unsupported_drop(call, EACCES, "%s", authenticator_refusal(call));
     else if (!api)
         unsupported_drop(call, EOPNOTSUPP, "hosted brokers do not support this request");
     else if ((!call->header.request || call->header.version > api->max_version) && api->handle == handle_api_versions)

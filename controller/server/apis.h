@@ -13,6 +13,9 @@ struct api {
 void apis_handle(struct server *s, struct connection *c, const uint8_t *data, size_t len);
 
 /* Each is given a call, and answers it now or later. */
+/* sasl.c */
+void handle_sasl_handshake(struct call *call);
+void handle_sasl_authenticate(struct call *call);
 /* metadata.c */
 void handle_metadata(struct call *call);
 bool metadata_wants_all(const struct call *call);

@@ -23,7 +23,6 @@ struct call *call_new(struct server *s, struct connection *c, struct wire_reader
     struct call *call = g_new0(struct call, 1);
     call->server = s;
     call->connection = connection_ref(c);
-    call->principal = ANONYMOUS;
     call->memory = arena_new();
     call->broker_choice = arena_alloc(call->memory, sizeof *call->broker_choice);
     call->topics = g_ptr_array_new();

@@ -20,7 +20,7 @@ struct listener {
     enum source_type type; /* first */
     int fd;                /* -1: closed; protected by network->lock */
     int32_t broker;
-    char *name;
+    char *name, *protocol;
 };
 
 struct connection {
@@ -31,11 +31,13 @@ struct connection {
     struct listener *listener;
     char address[INET6_ADDRSTRLEN + 16], peer[INET6_ADDRSTRLEN + 16];
     int32_t peer_port;
-    size_t oversized;
+    struct authenticator *authenticator;
+    size_t oversized, max_request;
     GByteArray *in, *out;
     size_t sent;
     bool busy;     /* a request has been handed over */
     bool stepping; /* step() runs, and goes on after an answer */
+    bool ends_after_response;
     uint32_t awaited_events;
 };
 
@@ -73,6 +75,7 @@ static void listener_clear(void *p)
     if (l->fd >= 0)
         close(l->fd);
     g_free(l->name);
+    g_free(l->protocol);
 }
 
 static void listener_free(void *p)
@@ -92,6 +95,16 @@ const char *connection_listener(const struct connection *c)
     return c->listener->name;
 }
 
+const char *connection_protocol(const struct connection *c)
+{
+    return c->listener->protocol;
+}
+
+struct authenticator *connection_authenticator(const struct connection *c)
+{
+    return c->authenticator;
+}
+
 const char *connection_address(const struct connection *c)
 {
     return c->address;
@@ -106,6 +119,21 @@ const char *connection_peer(const struct connection *c, int32_t *ret_port)
 size_t connection_oversized(const struct connection *c)
 {
     return c->oversized;
+}
+
+size_t connection_limit(const struct connection *c)
+{
+    return c->max_request;
+}
+
+void connection_set_limit(struct connection *c, size_t max_request)
+{
+    c->max_request = max_request;
+}
+
+void connection_end_after_response(struct connection *c)
+{
+    c->ends_after_response = true;
 }
 
 bool connection_is_open(const struct connection *c)
@@ -132,6 +160,8 @@ void connection_unref(struct connection *c)
     if (--c->refs > 0)
         return;
     c->network->alive--;
+    if (c->authenticator)
+        c->network->config.free_authenticator(c->authenticator);
     g_byte_array_unref(c->in);
     g_byte_array_unref(c->out);
     listener_free(c->listener);
@@ -170,7 +200,7 @@ static bool handle_next(struct connection *c)
     if (c->fd < 0 || c->busy || c->out->len > 0 || c->in->len < 4)
         return false;
     size_t size = request_size(c->in);
-    if (size > MAX_REQUEST) {
+    if (size > c->max_request) {
         c->oversized = size;
         c->network->config.handle(c->network->config.ctx, c, c->in->data + 4, c->in->len - 4);
         close_connection(c);
@@ -197,6 +227,8 @@ static void send_out(struct connection *c)
             return;
         c->sent += (size_t)n;
     }
+    if (c->ends_after_response && c->sent > 0)
+        close_connection(c);
     g_byte_array_set_size(c->out, 0);
     give_back(&c->out);
     c->sent = 0;
@@ -221,6 +253,12 @@ static void step(struct connection *c)
             c->awaited_events = ev.events;
     }
     connection_unref(c);
+}
+
+void connection_resume(struct connection *c)
+{
+    c->busy = false;
+    step(c);
 }
 
 void connection_answer(struct connection *c, GByteArray *answer)
@@ -285,7 +323,7 @@ static void on_listener(struct network *n, struct listener *l)
     int on = 1;
     setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
     struct connection *c = g_new0(struct connection, 1);
-    *c = (struct connection){.type = SOURCE_CONNECTION, .network = n, .refs = 1, .fd = fd};
+    *c = (struct connection){.type = SOURCE_CONNECTION, .network = n, .refs = 1, .fd = fd, .max_request = MAX_REQUEST};
     c->listener = g_atomic_rc_box_acquire(l);
     c->in = g_byte_array_new();
     c->out = g_byte_array_new();
@@ -297,8 +335,12 @@ static void on_listener(struct network *n, struct listener *l)
     if (getsockname(fd, (struct sockaddr *)&at, &len) == 0)
         getnameinfo((struct sockaddr *)&at, len, c->address, sizeof c->address, NULL, 0, NI_NUMERICHOST);
     struct epoll_event ev = {.events = EPOLLIN, .data.ptr = c};
-    if (epoll_ctl(n->epoll_fd, EPOLL_CTL_ADD, fd, &ev) < 0)
+    if (epoll_ctl(n->epoll_fd, EPOLL_CTL_ADD, fd, &ev) < 0) {
         close_connection(c);
+        return;
+    }
+    c->authenticator = n->config.new_authenticator(n->config.ctx, c);
+    c->busy = c->authenticator != NULL;
 }
 
 /* ---- the thread ---- */
@@ -403,13 +445,15 @@ static int open_socket(const char *address, int32_t port)
     return rc;
 }
 
-int network_listen(struct network *n, int32_t broker, const char *name, const char *address, int32_t *port)
+int network_listen(
+        struct network *n, int32_t broker, const char *name, const char *protocol, const char *address, int32_t *port)
 {
     int fd = open_socket(address, *port);
     if (fd < 0)
         return fd;
     struct listener *l = g_atomic_rc_box_new0(struct listener);
     *l = (struct listener){.type = SOURCE_LISTENER, .fd = fd, .broker = broker, .name = g_strdup(name)};
+    l->protocol = g_strdup(protocol);
     struct epoll_event ev = {.events = EPOLLIN, .data.ptr = l};
     pthread_mutex_lock(&n->lock);
     g_ptr_array_add(n->listeners, l);

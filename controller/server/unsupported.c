@@ -19,7 +19,7 @@ static struct unsupported_line *find_place(struct unsupported_line *row, unsigne
     return place;
 }
 
-static void log_request(const struct call *call, int err, const char *why)
+void unsupported_report(const struct call *call, int err, const char *why)
 {
     const struct request_header *h = &call->header;
     struct journal *errors = call->server->config.errors;
@@ -48,6 +48,6 @@ void unsupported_drop(struct call *call, int err, const char *fmt, ...)
     va_start(args, fmt);
     g_autofree char *why = g_strdup_vprintf(fmt, args);
     va_end(args);
-    log_request(call, err, why);
+    unsupported_report(call, err, why);
     call_drop(call);
 }

@@ -17,5 +17,7 @@ struct unsupported_log {
 /* Logs the client, the request and the reason, closes the connection and frees the call. Clients retry, so a line is
  * not repeated while the journal still holds it, and the journal holds at most LINES_PER_API lines about one API. */
 void unsupported_drop(struct call *call, int err, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
+/* Only logs that line. It is for a request whose connection is closed after the response. */
+void unsupported_report(const struct call *call, int err, const char *why);
 /* Returns Kafka's name of a request, or NULL if Kafka 3.9 has none with this key. */
 const char *unsupported_api_name(int16_t key);

@@ -29,6 +29,10 @@ static void note_configs(void *config_reading, const struct hosted_view *view)
     g_autofree char *refused = config_manager_refused(view->now.configs);
     if (refused)
         b->refused = query_format(r->health->query, "%s", refused);
+    if (view->unchecked)
+        b->unchecked = query_format(r->health->query, "its listener %s %s, so no login and no ACL is checked there",
+                view->unchecked->listener,
+                strstr(view->unchecked->security_protocol, "SSL") ? "needs TLS" : "has neither PLAIN nor SCRAM");
     config_manager_find_others_behind(view->now.configs, r->pending);
 }
 

@@ -11,6 +11,7 @@ fuzz_targets = {
     'keys': [net_dep],
     'kraft': [kraft_dep],
     'load': [store_dep],
+    'login': [config_dep, net_dep],
     'path': [fusefs_dep],
     'positions': [state_dep],
     'properties': [engine_dep],

@@ -29,7 +29,7 @@ DIR/requests logs the name of each request, and DIR/bytes.REQUEST its bytes. A f
     spoil.DescribeConfigs     holds HOW and topics. A request that names one gets: `own`, an error for it; `unknown`, that it
                        does not exist; `missing`, no result for it; `all`, an error for every topic; `hangup`, no response
     garble.REQUEST     holds a seed: values in the response change at random
-    expect.SaslAuthenticate   the proxy offers SASL, and accepts a login that contains this text
+    expect.SaslAuthenticate   the proxy accepts a login that contains this text
 """
 import contextlib
 import functools
@@ -132,8 +132,6 @@ def distort(name, request, response):
     if highest := json.loads(fault('max', name) or '{}'):
         for api in response['ApiKeys']:
             api['MaxVersion'] = highest.get(wire.NAMES[api['ApiKey']], api['MaxVersion'])
-    if name == 'ApiVersions' and fault('expect', 'SaslAuthenticate'):
-        response['ApiKeys'] += [{'ApiKey': key, 'MaxVersion': 1} for key, api in wire.NAMES.items() if api.startswith('Sasl')]
     if fault('applying', name):
         for entry in (entry for result in response['Results'] for entry in result['Configs'] if entry['Synonyms']):
             entry['Value'] = '0'
@@ -194,7 +192,7 @@ def answer(broker, port, seen, request):
         response = {'ErrorCode': 0 if accepted else 58}
     else:
         original = broker.exchange(request)
-        if not has_faults(name) and not (name == 'ApiVersions' and fault('expect', 'SaslAuthenticate')):
+        if not has_faults(name):
             return correlation + passed_on(key, version, original[4:])
         response = distort(name, request, wire.decode_response(key, version, original)[1])
     if int(fault('empty', name) or 0) == port:
