@@ -69,6 +69,8 @@ struct broker_env {
     /* Starts a batch in its log dir and takes it over; the same batch comes back in broker_disk_done(). Batches of one
      * dir are done in order. */
     void (*disk)(void *ctx, struct disk_batch *batch, gen_t gen);
+    /* Sets the errors of those entries of a StopReplica request that are not to be carried out. It may be NULL. */
+    void (*inject_faults)(void *ctx, const struct control_request *request, struct control_response *response);
     /* Answers a control request; both ids as they came with it. Takes the response over, and one reference to the
      * request. */
     void (*respond)(void *ctx, int32_t controller_id, int64_t broker_epoch, struct control_request *request,

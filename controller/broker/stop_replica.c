@@ -126,6 +126,9 @@ void stop_replica_start(struct broker *b, struct request_work *w)
     w->task_done = task_done;
     w->finish = finish;
     g_array_set_size(w->response->partition_errors, n);
+    if (b->env->inject_faults)
+        b->env->inject_faults(b->env->ctx, w->cause->request, w->response);
     for (guint i = n; i-- > 0;)
-        start_one(b, w, i);
+        if (g_array_index(w->response->partition_errors, enum kafka_error, i) == KERR_NONE)
+            start_one(b, w, i);
 }

@@ -126,6 +126,7 @@ static void free_deletion(gpointer arg)
     struct deletion *d = arg;
     g_free(d->name);
     g_free(d->failure);
+    g_clear_pointer(&d->faults, g_hash_table_unref);
     g_free(d);
 }
 

@@ -63,6 +63,7 @@ struct deletion { /* a topic in Kafka's topicsToBeDeleted; the topic itself may 
     bool pending;         /* something changed: resumeDeletions has to look at it */
     int64_t since;        /* correlation id of the last request before its replicas were told to go (again) */
     char *failure;        /* what a broker answered last, in words; NULL: nothing failed */
+    GHashTable *faults;   /* each line of `.state/faults` that failed it -> what failed, in words; may be NULL */
 };
 
 enum topic_unsaved {

@@ -43,6 +43,8 @@ struct controller_env {
     /* What is wrong with a broker, for people: why it does not run, or which log dirs have failed. NULL: nothing is
      * known. Newly allocated. */
     char *(*broker_fault)(void *ctx, int32_t broker_id);
+    /* Returns whether `.state/faults` still has this line, which a broker's response has named. */
+    bool (*has_fault)(void *ctx, const char *line);
     /* unclean.leader.election.enable of the candidate's broker, in force now: what topics without an override have. */
     bool (*unclean_default)(void *ctx);
     /* ---- time and chance ---- */
@@ -67,7 +69,7 @@ enum controller_event_type {
     EVENT_TOPIC_CHANGE,               /* children of /brokers/topics: names */
     EVENT_PARTITION_MODIFICATIONS,    /* data of /brokers/topics/<t>: names */
     EVENT_TOPIC_DELETION,             /* children of /admin/delete_topics: names */
-    EVENT_TOPIC_DELETION_RETRY,       /* touch of a marker: names */
+    EVENT_TOPIC_DELETION_RETRY,       /* touch of a marker: names; also a change of the faults */
     EVENT_PARTITION_REASSIGNMENT,     /* /admin/reassign_partitions created or changed */
     EVENT_RAW_REASSIGNMENT,           /* the same, by a write in a raw mount */
     EVENT_REPLICA_LEADER_ELECTION,    /* /admin/preferred_replica_election created or changed */

@@ -212,7 +212,7 @@ static void note_topics_of(struct controller *c, const GArray *replicas)
     }
 }
 
-void deletion_fail_replicas(struct controller *c, GArray *replicas, const char *why)
+void deletion_fail_replicas(struct controller *c, GArray *replicas)
 {
     if (replicas->len == 0) {
         return;
@@ -220,7 +220,7 @@ void deletion_fail_replicas(struct controller *c, GArray *replicas, const char *
     replicas_change_state(c, replicas, REPLICA_DELETION_INELIGIBLE);
     for (guint i = 0; i < replicas->len; i++) {
         struct topic *t = g_array_index(replicas, struct replica_of, i).p->topic;
-        deletion_mark_ineligible(c, t, g_strdup(why));
+        deletion_mark_ineligible(c, t, NULL);
     }
     note_topics_of(c, replicas);
 }
@@ -232,13 +232,27 @@ static bool is_of_deletion(const struct deletion *d, const struct control_reques
     return d && d->started && request->correlation_id > d->since;
 }
 
+static void note_failure(struct partition *p, int32_t broker_id, enum kafka_error error, GHashTable *faults)
+{
+    struct deletion *d = p->topic->deletion;
+    const char *line = faults ? g_hash_table_lookup(faults, d->name) : NULL;
+    g_autofree char *what = g_strdup_printf("broker %d could not delete %s-%d", broker_id, d->name, p->id);
+    if (line) {
+        d->faults = d->faults ? d->faults : g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+        g_hash_table_insert(d->faults, g_strdup(line), g_steal_pointer(&what));
+    } else {
+        g_free(d->failure);
+        d->failure = g_strdup_printf("%s: %s", what, kafka_error_name(error));
+    }
+}
+
 /* Only answers to a delete, for a topic whose deletion has started (KAFKA-9946). */
 void stop_replica_response(
         struct controller *c, int32_t broker_id, struct control_request *request, struct control_response *response)
 {
     g_autoptr(GArray) failed = replicas_new();
     g_autoptr(GArray) done = replicas_new();
-    g_autofree char *why = NULL;
+    g_autoptr(GPtrArray) held = g_ptr_array_new();
     for (guint i = 0; i < request->stop_states->len; i++) {
         const struct stop_replica_state *s = &g_array_index(request->stop_states, struct stop_replica_state, i);
         struct partition *p = s->delete_partition ? context_partition(&c->ctx, s->topic->name, s->partition) : NULL;
@@ -250,13 +264,16 @@ void stop_replica_response(
         if (!error && i < response->partition_errors->len) {
             error = g_array_index(response->partition_errors, enum kafka_error, i);
         }
-        if (error && !why) {
-            why = g_strdup_printf("broker %d could not delete %s-%d: %s", broker_id, s->topic->name, s->partition,
-                    kafka_error_name(error));
+        if (error && (held->len == 0 || held->pdata[held->len - 1] != p->topic->deletion)) {
+            note_failure(p, broker_id, error, response->faults);
+            g_ptr_array_add(held, p->topic->deletion);
         }
         replicas_add(error ? failed : done, p, broker_id);
     }
-    deletion_fail_replicas(c, failed, why);
+    deletion_fail_replicas(c, failed);
+    for (guint i = 0; i < held->len; i++) { /* The line may have been removed while the response was on its way. */
+        deletion_resume_after_fault(c, held->pdata[i]);
+    }
     replicas_change_state(c, done, REPLICA_DELETION_SUCCESSFUL);
     note_topics_of(c, done);
 }

@@ -23,14 +23,16 @@ void deletion_resume_topic(struct controller *c, const char *topic);
 /* The same for the topics of these replicas (struct replica_of), once for those of a topic that stand together: it
  * looks at all partitions. */
 void deletion_resume_topics_of(struct controller *c, const GArray *replicas);
+/* The same if a line of `.state/faults` has failed this deletion, and has been removed since. */
+void deletion_resume_after_fault(struct controller *c, const struct deletion *d);
 /* A queued topic has to wait. `failure`: what has failed, in words; taken over. NULL: nothing new. */
 void deletion_mark_ineligible(struct controller *c, struct topic *t, char *failure);
 /* At a failover, after the topics are loaded: which of the queued ones have to wait. */
 void deletion_init(struct controller *c);
 
 /* ---- deletion.c ---- */
-/* Replicas of queued topics were not deleted (failReplicaDeletion). `why`: what brokers said; NULL: they are dead. */
-void deletion_fail_replicas(struct controller *c, GArray *replicas, const char *why);
+/* Replicas of queued topics were not deleted (failReplicaDeletion). */
+void deletion_fail_replicas(struct controller *c, GArray *replicas);
 /* Looks at the topics that something has happened to (resumeDeletions). Topics that are done are freed, with their
  * partitions: nobody may hold one. */
 void deletion_run(struct controller *c);

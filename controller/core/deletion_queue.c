@@ -93,7 +93,21 @@ void deletion_resume_topic(struct controller *c, const char *topic)
     d->ineligible = t && t->n_reassigning;
     d->met_dead_broker = false;
     g_clear_pointer(&d->failure, g_free);
+    g_clear_pointer(&d->faults, g_hash_table_unref);
     deletion_note(c, d);
+}
+
+static gboolean is_removed(gpointer line, gpointer what, gpointer arg)
+{
+    const struct controller *c = arg;
+    return !c->env.has_fault(c->env.ctx, line);
+}
+
+void deletion_resume_after_fault(struct controller *c, const struct deletion *d)
+{
+    if (d->faults && g_hash_table_find(d->faults, is_removed, c)) {
+        deletion_resume_topic(c, d->name);
+    }
 }
 
 void deletion_resume_topics_of(struct controller *c, const GArray *replicas)

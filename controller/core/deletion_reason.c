@@ -1,6 +1,7 @@
 /* Why a deletion waits, and what an operator can do about it. The text is made when somebody asks, so it is never out
  * of date. */
 #include "controller/core/deletion.h"
+#include "fs/base/text.h"
 
 #define MAX_NAMED 8
 
@@ -98,6 +99,16 @@ static void add_reassignments(const struct topic *t, GString *out)
     g_string_free(names.text, TRUE);
 }
 
+static void add_faults(GHashTable *faults, GString *out)
+{
+    g_autoptr(GPtrArray) lines = text_sorted_keys(faults);
+    for (guint i = 0; i < lines->len; i++) {
+        add_reason(out, g_hash_table_lookup(faults, lines->pdata[i]));
+        g_string_append_printf(
+                out, " because of the fault '%s', remove that line from .state/faults", (char *)lines->pdata[i]);
+    }
+}
+
 char *deletion_text(struct controller *c, const char *topic)
 {
     const struct deletion *d = g_hash_table_lookup(c->ctx.deletions, topic);
@@ -109,6 +120,9 @@ char *deletion_text(struct controller *c, const char *topic)
     if (t) {
         add_brokers(c, t, why);
         add_reassignments(t, why);
+    }
+    if (d->faults) {
+        add_faults(d->faults, why);
     }
     bool only_failed = !why->len; /* nothing happens by itself then */
     if (d->failure || only_failed) {
@@ -126,7 +140,8 @@ void deletion_list_held(const struct controller *c, GString *out)
     gpointer name, deletion;
     g_hash_table_iter_init(&it, c->ctx.deletions);
     while (g_hash_table_iter_next(&it, &name, &deletion)) {
-        bool has_failed = ((const struct deletion *)deletion)->failure;
+        const struct deletion *d = deletion;
+        bool has_failed = d->failure || d->faults;
         g_string_append_printf(out, "%c%s/", has_failed ? HELD_FAILED : HELD_QUEUED, (char *)name);
     }
     g_hash_table_iter_init(&it, c->ctx.ineligible_names);

@@ -88,12 +88,16 @@ void topic_deletion(struct controller *c, GHashTable *names)
     deletion_enqueue(c, good);
 }
 
-/* `touch` of a marker: whatever held the deletion up, look again now. */
+/* `touch` of a marker: whatever held the deletion up, look again now. A change of the faults names no topic. */
 void topic_deletion_retry(struct controller *c, GHashTable *names)
 {
     g_autoptr(GPtrArray) sorted = text_sorted_keys(names);
     for (guint i = 0; i < sorted->len; i++) {
         deletion_resume_topic(c, sorted->pdata[i]);
+    }
+    g_autoptr(GPtrArray) all = text_sorted_keys(c->ctx.deletions);
+    for (guint i = 0; i < all->len; i++) {
+        deletion_resume_after_fault(c, deletion_find(c, all->pdata[i]));
     }
 }
 

@@ -45,7 +45,7 @@ void replicas_become_offline(struct controller *c, GArray *replicas)
     partitions_change_state(c, leaderless, PARTITION_OFFLINE);
     size_t elected = partitions_trigger_online(c, NULL);
     replicas_change_state(c, normal, REPLICA_OFFLINE);
-    deletion_fail_replicas(c, deleting, NULL);
+    deletion_fail_replicas(c, deleting);
     if (normal->len == 0 && elected == 0) {
         batch_update_metadata_empty(c); /* nothing else tells the others who is alive (KAFKA-13225) */
         batch_send(c);

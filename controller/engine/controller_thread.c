@@ -199,6 +199,25 @@ static bool is_for_all(enum controller_event_type type)
     return type == EVENT_CONTROLLER_CHANGE || type == EVENT_REELECT || type == EVENT_EPOCH_CHANGE;
 }
 
+/* If /controller was removed under a running controller, the next broker by id gets the first try, so that clients
+ * see the controller move. The former one resigns first, so the two never hold the cluster in memory together. */
+static void elect_successor(struct controller_thread *t)
+{
+    const struct candidate *former = active_candidate(t), *next = former;
+    if (!former) {
+        return;
+    }
+    uint32_t first = (uint32_t)former->broker_id + 1; /* The subtractions wrap around, so lower ids come last. */
+    for (guint i = 0; i < t->candidates->len; i++) {
+        const struct candidate *c = t->candidates->pdata[i];
+        next = (uint32_t)c->broker_id - first < (uint32_t)next->broker_id - first ? c : next;
+    }
+    controller_handle(former->controller, controller_event_new(EVENT_CONTROLLER_CHANGE));
+    if (!controller_is_active(former->controller)) {
+        controller_handle(next->controller, controller_event_new(EVENT_REELECT));
+    }
+}
+
 static void handle_watch(struct controller_thread *t, struct item *item)
 {
     struct watch *w = (struct watch *)item;
@@ -214,6 +233,7 @@ static void handle_watch(struct controller_thread *t, struct item *item)
     } else if (active) {
         controller_handle(active->controller, g_steal_pointer(&w->event));
     } else { /* also a candidate that found the disk full tries again */
+        elect_successor(t);
         for (guint i = 0; i < t->candidates->len; i++) {
             const struct candidate *c = t->candidates->pdata[i];
             controller_handle(c->controller, controller_event_new(item->type));
@@ -290,6 +310,11 @@ static struct controller_event *named_event(enum controller_event_type type, con
 void controller_thread_unclean_enabled(struct controller_thread *t, const char *topic, gen_t gen)
 {
     push_watch(t, named_event(EVENT_UNCLEAN_ELECTION_ENABLE, topic), gen);
+}
+
+static void faults_changed(void *t, gen_t gen)
+{
+    push_watch(t, named_event(EVENT_TOPIC_DELETION_RETRY, ""), gen); /* No topic has this name. */
 }
 
 /* ---- what brokers say to one candidate ---- */
@@ -448,6 +473,9 @@ struct controller_thread *controller_thread_new(const struct controller_thread_c
     atomic_init(&t->handling, -1);
     pthread_mutex_init(&t->lock, NULL);
     sem_init(&t->run_done, 0, 0);
+    if (config->faults) {
+        faults_observe(config->faults, faults_changed, t);
+    }
     return t;
 }
 

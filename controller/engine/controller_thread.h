@@ -6,6 +6,7 @@
  */
 #include <stdatomic.h>
 #include "controller/core/controller.h"
+#include "controller/faults/faults.h"
 #include "controller/kafka/ports.h"
 #include "fs/base/journal.h"
 #include "fs/base/queue.h"
@@ -29,6 +30,7 @@ struct controller_thread_config {
     struct settle *settle;
     struct journal *events, *errors;
     struct full_logs *full_logs; /* controller_env.full_logs */
+    struct faults *faults;       /* NULL unless brokers are hosted */
 };
 struct controller_thread *controller_thread_new(const struct controller_thread_config *config);
 /* Once, before the start. */

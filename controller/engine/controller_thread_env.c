@@ -84,6 +84,12 @@ static char *env_broker_fault(void *ctx, int32_t broker_id)
     return link->fault(link->ctx, broker_id);
 }
 
+static bool env_has_fault(void *ctx, const char *line)
+{
+    const struct candidate *me = ctx;
+    return faults_have_text(me->thread->config.faults, line);
+}
+
 /* ---- time and chance ---- */
 
 static int64_t env_now_ms(void *ctx)
@@ -147,6 +153,7 @@ struct controller_env candidate_env(struct candidate *candidate)
             .send = env_send,
             .respond = env_respond,
             .broker_fault = env_broker_fault,
+            .has_fault = env_has_fault,
             .unclean_default = env_unclean_default,
             .now_ms = env_now_ms,
             .monotonic_us = env_monotonic_us,

@@ -15,6 +15,7 @@
 
 struct engine;
 struct controller_thread;
+struct faults;
 struct known_brokers;
 
 struct engine_config {
@@ -22,7 +23,8 @@ struct engine_config {
     struct mirror *mirror;
     struct dialect dialect;
     struct settle *settle;
-    struct journal *events, *errors;
+    struct journal *events, *errors, *requests;
+    struct faults *faults;                /* may be NULL */
     struct controller_thread *controller; /* gets registrations, and is connected to the brokers */
     struct full_logs *full_logs;          /* what is found in log dirs is told there; NULL: nobody asks */
     bool raw;                             /* -o raw: ZooKeeper's counter alone numbers the notifications */

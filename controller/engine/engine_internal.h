@@ -10,6 +10,7 @@
  *   shutdown.c                          how a life ends
  *   clients.c                           what the clients of a broker need of it
  *   registration.c                      what a broker writes to the tree
+ *   control_requests.c                  the faults and the log of the controller's requests
  *   environment.c                       the broker's core, and what that sees of the world
  *   startup.c                           brokers that start together
  *   cluster_files.c, known_brokers.c    the properties files of a cluster directory, and what it remembers

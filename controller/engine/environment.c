@@ -1,6 +1,7 @@
 #include "controller/engine/environment.h"
 #include <errno.h>
 #include <stdarg.h>
+#include "controller/engine/control_requests.h"
 #include "controller/engine/controller_thread.h"
 #include "controller/engine/jobs.h"
 #include "controller/engine/registration.h"
@@ -35,12 +36,20 @@ static void env_disk(void *ctx, struct disk_batch *batch, gen_t gen)
     inc_submit_job(inc, batch->dir, job, batch_done, inc_gen(inc, gen));
 }
 
+static void env_inject_faults(void *ctx, const struct control_request *request, struct control_response *response)
+{
+    const struct incarnation *inc = ctx;
+
+    control_requests_inject(inc->engine->config.faults, inc->broker->id, request, response);
+}
+
 static void env_respond(void *ctx, int32_t controller_id, int64_t broker_epoch, struct control_request *request,
         struct control_response *response, gen_t gen)
 {
     struct incarnation *inc = ctx;
     const struct clients_port *clients = &inc->engine->config.clients;
 
+    control_requests_log(inc->engine->config.requests, inc->broker->id, request, response);
     if (request->api == API_UPDATE_METADATA)
         clients->updated(clients->ctx);
     controller_thread_response(inc->engine->config.controller, controller_id, inc->broker->id, broker_epoch, request,
@@ -215,6 +224,7 @@ static struct broker_env broker_env(struct incarnation *inc)
     return (struct broker_env){.ctx = inc,
             .full_logs = inc->engine->config.full_logs,
             .disk = env_disk,
+            .inject_faults = inc->engine->config.faults ? env_inject_faults : NULL,
             .respond = env_respond,
             .ask_controller = env_ask_controller,
             .fetch = env_fetch,

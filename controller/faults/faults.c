@@ -110,6 +110,16 @@ FaultLine *faults_meet(struct faults *f, const struct fault_question *q)
     return met;
 }
 
+bool faults_have_text(struct faults *f, const char *text)
+{
+    bool found = false;
+    pthread_mutex_lock(&f->lock);
+    for (guint i = 0; i < f->lines->len; i++)
+        found |= strcmp(g_array_index(f->lines, struct counted_line, i).line->text, text) == 0;
+    pthread_mutex_unlock(&f->lock);
+    return found;
+}
+
 bool faults_have(struct faults *f, const FaultLine *line)
 {
     bool found = false;

@@ -24,6 +24,8 @@ struct fault_question {
 bool faults_are_empty(struct faults *f);
 /* Counts the request, and returns a reference to the line that applies to it, or NULL. */
 FaultLine *faults_meet(struct faults *f, const struct fault_question *q);
+/* Returns whether any line has this `text`. */
+bool faults_have_text(struct faults *f, const char *text);
 /* Returns whether the line has not been removed. A line that is used up is still there. */
 bool faults_have(struct faults *f, const FaultLine *line);
 

@@ -270,6 +270,7 @@ void control_response_free(struct control_response *r)
     if (r == NULL)
         return;
     g_array_unref(r->partition_errors);
+    g_clear_pointer(&r->faults, g_hash_table_unref);
     g_free(r);
 }
 

@@ -183,6 +183,7 @@ struct control_response {
     enum kafka_error error;
     int32_t controller_epoch; /* with STALE_CONTROLLER_EPOCH: the one that the broker obeys; 0: not told */
     GArray *partition_errors; /* of enum kafka_error */
+    GHashTable *faults;       /* topic -> the line of `.state/faults` that failed its deletion; NULL if there is none */
 };
 struct control_response *control_response_new(enum kafka_error error);
 void control_response_free(struct control_response *r);

@@ -39,7 +39,6 @@ static const char *refuse_clients(const struct cluster_config *config)
 
 static void host_brokers(struct cluster *c, const struct cluster_config *config, struct known_brokers *known)
 {
-    c->faults = faults_new(server_requests());
     c->server = server_new(&(struct server_config){
             .store = config->store,
             .mirror = config->mirror,
@@ -61,6 +60,8 @@ static void host_brokers(struct cluster *c, const struct cluster_config *config,
             .settle = config->settle,
             .events = config->events,
             .errors = config->errors,
+            .requests = config->requests,
+            .faults = c->faults,
             .controller = c->controller,
             .full_logs = c->full_logs,
             .raw = config->raw,
@@ -80,6 +81,7 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
     c->dialect = dialect_of(config->mirror);
     c->settle = config->settle;
     c->full_logs = full_logs_new(config->adopt, mirror_zxid(config->mirror));
+    c->faults = known ? faults_new(server_requests()) : NULL;
     c->controller = controller_thread_new(&(struct controller_thread_config){
             .store = config->store,
             .mirror = config->mirror,
@@ -88,6 +90,7 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
             .events = config->events,
             .errors = config->errors,
             .full_logs = c->full_logs,
+            .faults = c->faults,
     });
     if (known)
         host_brokers(c, config, known);

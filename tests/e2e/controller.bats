@@ -18,9 +18,22 @@ elected() { field "$M/controller" .brokerid; }
         rm "$M/controller"
         settle
         is "$(cat "$M/controller_epoch")" $epoch
-        [ -e "$M/brokers/ids/$(elected)" ]
+        is "$(elected)" $(((epoch - 1) % 3 + 1))
     done
     is "$(cat "$M/brokers/topics/t/partitions/0/state")" "$before"
+}
+
+@test "rm controller goes by id and not by the order of starts, skips stopped brokers, and keeps a broker that is alone" {
+    kill_broker 2
+    start_broker 2
+    rm "$M/controller"
+    is "$(elected)" 2
+    kill_broker 3
+    rm "$M/controller"
+    is "$(elected)" 1
+    kill_broker 2
+    rm "$M/controller"
+    is "$(elected) $(cat "$M/controller_epoch")" '1 4'
 }
 
 @test "the controller's broker dies: another one takes over and does the work" {

@@ -33,9 +33,15 @@ class Kafka:
 
     @contextlib.contextmanager
     def electing(self):
-        """Lets the broker that has run longest win an election, as on a hosted cluster. In Kafka it is a race."""
+        """Picks the winner of an election as a hosted cluster does. In Kafka it is a race.
+
+        The next broker by id follows a controller that still runs. Otherwise the one that has run longest wins.
+        """
+        brokers, former = list(self.servers.processes), self.servers.controller
+        if former in brokers:
+            brokers.sort(key=lambda broker: (broker <= former, broker))
         with contextlib.ExitStack() as frozen:
-            for broker in list(self.servers.processes)[1:]:
+            for broker in brokers[1:]:
                 frozen.enter_context(self.servers.frozen(broker))
             yield
             deadline = time.monotonic() + LIMIT_SECONDS

@@ -41,7 +41,7 @@
 struct fixture {
     char *dir;
     struct settle *settle;
-    struct journal *events, *errors;
+    struct journal *events, *errors, *requests;
     struct store *store;
     struct mirror *mirror;
     struct controller_thread *controller;
@@ -200,6 +200,7 @@ static void open_engine(struct fixture *f)
             .settle = f->settle,
             .events = f->events,
             .errors = f->errors,
+            .requests = f->requests,
             .controller = f->controller,
             .known = known,
             .clients = {.open = bind_listeners, .close = close_listeners, .updated = metadata_updated},
@@ -250,6 +251,7 @@ static struct fixture *make(void)
     f->settle = settle_new();
     f->events = journal_new(1 << 20);
     f->errors = journal_new(1 << 20);
+    f->requests = journal_new(1 << 20);
     f->mirror = mirror_new(never, NULL);
     assert_int_equal(
             store_open_memory(&(struct store_config){.now_ms = wall_ms, .feed = feed, .failed = store_failed, .ctx = f},
@@ -273,6 +275,7 @@ static void destroy(struct fixture *f)
     mirror_free(f->mirror);
     journal_free(f->events);
     journal_free(f->errors);
+    journal_free(f->requests);
     settle_free(f->settle);
     g_autofree char *command = g_strdup_printf("rm -rf '%s'", f->dir);
     assert_int_equal(system(command), 0);
