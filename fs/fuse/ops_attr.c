@@ -104,7 +104,9 @@ static void set_size(fuse_req_t req, struct inode *i, off_t size, struct fuse_fi
     struct handle *h = fi ? handle_get(m->handles, fi->fh) : NULL;
     if (i->type == INODE_VIRTUAL && h && size == 0)
         h->was_emptied = true;
-    if (i->type == INODE_VIRTUAL && i->virtual_file->kind == VIRTUAL_WRITABLE)
+    if (i->type == INODE_VIRTUAL && !h && policy_path_is(m->policy, i->virtual_file->path, PATH_REPLACED))
+        refuse_inode(req, EINVAL, i, "only an open file can be truncated: write it with >");
+    else if (i->type == INODE_VIRTUAL && i->virtual_file->kind == VIRTUAL_WRITABLE)
         reply_attr(req, i); /* each line is a value of its own */
     else if (i->type == INODE_VIRTUAL)
         refuse_in_state(req, EPERM, REQ_SET, i->virtual_file->path);

@@ -93,6 +93,7 @@ bad() {
     holds 'ListGroups drop'
     refused "$EPERM" sed -i d "$F"
     reason 'not even the temporary one of sed -i'
+    refused "$EINVAL" python3 -c 'import os, sys; os.truncate(sys.argv[1], 0)' "$F"
     refused "$EPERM" rm "$F"
     reason 'echo none > .state/faults'
     holds 'ListGroups drop'
@@ -146,4 +147,56 @@ bad() {
     is "$(cd "$M/.state" && echo fault? request?)" 'fault? request?'
     refused "$ENOENT" cat "$F"
     refused "$ENOENT" cat "$M/.state/requests"
+}
+
+# ---- with clients ----
+
+# client PYTHON: `broker` is a connection to the first broker (tests/lib/kafka_wire.py), and `log` is the path of the log.
+client() {
+    local address
+    address=$(cut -d, -f1 "$M/.state/bootstrap")
+    PYTHONPATH=$BATS_TEST_DIRNAME/../lib python3 -B -c "import os, select, sys
+from kafka_wire import Broker
+broker, log = Broker(int(sys.argv[1]), client_id='my tool'), sys.argv[2]
+$1" "${address##*:}" "$M/.state/requests" 3>&- 4>&-
+}
+
+@test "the manual's example of a fault is true" {
+    topic payments '{"0":[1]}'
+    cd "$M"
+    export KAFKAFS XDG_STATE_HOME=$W
+    "$BATS_TEST_DIRNAME/../lib/manual.py" reference/rehearsing.md tests/e2e/faults_file.bats 3>&- 4>&-
+}
+
+@test "a held request holds up no write, outlasts an edit, and goes on when the file is emptied" {
+    add 'ListGroups hold client=my%20t*'
+    client 'broker.ask("ListGroups", 0)' &
+    until_says '* # hits 1' cat "$F"
+    add 'Metadata drop'
+    grep ListGroups "$F" >"$W/lines"
+    cp "$W/lines" "$F"
+    is "$(<"$F")" 'ListGroups hold client=my%20t* # hits 1'
+    client 'broker.ask("ApiVersions", 0)'
+    run -1 grep ListGroups "$M/.state/requests"
+    : >"$F"
+    wait $!
+    grep ' my%20tool User:ANONYMOUS ListGroups ok fault$' "$M/.state/requests"
+}
+
+@test "poll wakes for a request, and the log drops its oldest lines" {
+    client '
+import threading
+fd = os.open(log, os.O_RDONLY)
+while os.read(fd, 65536): pass
+poll = select.poll()
+poll.register(fd, select.POLLIN)
+assert not poll.poll(0)
+threading.Timer(0.05, broker.ask, ("ListGroups", 0)).start()
+assert poll.poll(20000)
+assert b" ListGroups ok -\n" in os.read(fd, 65536)'
+    exec 7<"$M/.state/requests"
+    client 'for n in range(300): broker.ask("DescribeGroups", 0, Groups=[f"{i:0250}" for i in range(20)])'
+    grep -qE '^lost [0-9]+$' <&7
+    exec 7<&-
+    [ "$(wc -c <"$M/.state/requests")" -le 1100000 ]
 }

@@ -54,7 +54,7 @@ try_all() {
 @test "each kind of refusal has a line, on each row of .state: kafka://" {
     on_kafka confirm=all
     try_all "$TABLE"
-    is "$output" $'absent repair\nabsent tables/quorum\nabsent views/quorum\nabsent brokers/B/replication\nabsent brokers/B/deletion'
+    is "$output" $'absent requests\nabsent faults\nabsent repair\nabsent tables/quorum\nabsent views/quorum\nabsent brokers/B/replication\nabsent brokers/B/deletion'
 }
 
 # bats test_tags=slow

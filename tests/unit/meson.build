@@ -63,6 +63,7 @@ rooms = {
     'ensemble': [[ensemble_dep, memory_tree], ['awaited']],
     'state': [[state_dep, memory_tree], ['layout', 'table', 'views']],
     'readers': [readers_dep, ['fetch', 'group']],
+    'faults': [faults_dep, ['list']],
     'moves': [moves_dep, ['move_queue', 'throttle', 'throttle_sharing']],
     'server': [[memory_cluster, kraft_dep], ['requests']],
     'admin': [namespace_dep, ['config_review', 'held_writes', 'operations', 'new_target', 'plan_rules', 'plans', 'positions',
