@@ -6,6 +6,7 @@ fuzz_targets = {
     'client': [client_dep],
     'codec': [kafka_dep],
     'config': [namespace_dep],
+    'faults': [faults_dep],
     'jaas': [net_dep],
     'json_pieces': [fusefs_dep, kafka_dep],
     'keys': [net_dep],
