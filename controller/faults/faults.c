@@ -80,8 +80,11 @@ static bool matches(const FaultLine *line, const struct fault_question *q)
 {
     bool is_named = strcmp(line->request, ANY_REQUEST) == 0 ? strcmp(q->request, STOP_REPLICA) != 0
                                                             : strcmp(line->request, q->request) == 0;
+    bool needs_described = q->described && line->effect == FAULT_ERROR;
     return is_named && (line->broker < 0 || line->broker == q->broker) &&
-           fault_pattern_matches(line->client, q->client) && matches_any(line->topic, q->topics) &&
+           fault_pattern_matches(line->client, q->client) &&
+           (needs_described ? q->described->len > 0 && matches_any(line->topic, q->described)
+                            : matches_any(line->topic, q->topics)) &&
            matches_any(line->group, q->groups);
 }
 

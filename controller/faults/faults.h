@@ -18,6 +18,8 @@ struct fault_question {
     const char *request, *client;
     int32_t broker;
     const GPtrArray *topics, *groups; /* Both hold char *, and either may be NULL. */
+    /* For Metadata, the topics that the response describes; otherwise NULL. Only they can carry an error. */
+    const GPtrArray *described;
 };
 
 /* Takes no lock, so that a request without faults costs nothing. */

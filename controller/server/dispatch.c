@@ -108,12 +108,17 @@ static void meet_faults(struct call *call)
 {
     subjects_resolve(call);
     g_autoptr(GPtrArray) topics = subjects_names(call, KIND_TOPIC), groups = subjects_names(call, KIND_GROUP);
+    bool is_metadata = call->api->handle == handle_metadata;
+    g_autoptr(GPtrArray) all = is_metadata && metadata_wants_all(call)
+                                       ? mirror_children(call->server->config.mirror, "/brokers/topics")
+                                       : NULL;
     call->fault = faults_meet(
             call->server->config.faults, &(struct fault_question){.request = unsupported_api_name(call->header.key),
                                                  .client = call->header.client_id ? call->header.client_id : "",
                                                  .broker = connection_broker(call->connection),
                                                  .topics = topics,
-                                                 .groups = groups});
+                                                 .groups = groups,
+                                                 .described = is_metadata && !all ? topics : all});
     suffer(call, /* is_applied= */ false, carry_out);
 }
 
