@@ -17,6 +17,11 @@ const char *acl_operation_name(int8_t operation)
     return operation > ACL_ANY && (size_t)operation < G_N_ELEMENTS(operations) ? operations[operation] : NULL;
 }
 
+const char *acl_resource_type_name(int8_t type)
+{
+    return resource_types[type];
+}
+
 unsigned acl_operations_of(int8_t type)
 {
 #define BIT(name) OPERATION_BIT(OPERATION_##name)

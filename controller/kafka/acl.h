@@ -15,7 +15,7 @@ bool acl_is_permission(const char *text);
 
 /* Numbers are those of messages: ResourceType, PatternType, AclOperation, AclPermissionType. */
 enum { ACL_ANY = 1, ACL_DENY = 2, ACL_ALLOW = 3 };
-enum { ACL_RESOURCE_TOPIC = 2, ACL_RESOURCE_GROUP = 3, ACL_RESOURCE_CLUSTER = 4 };
+enum { ACL_RESOURCE_TOPIC = 2, ACL_RESOURCE_GROUP = 3, ACL_RESOURCE_CLUSTER = 4, ACL_RESOURCE_TRANSACTIONAL_ID = 5 };
 enum { PATTERN_MATCH = 2, PATTERN_LITERAL = 3, PATTERN_PREFIXED = 4, N_RESOURCE_TYPES = 8 };
 enum {
     OPERATION_ALL = 2,
@@ -62,6 +62,8 @@ void acls_add(GArray *acls, const struct acl *acl);           /* a copy */
 bool acls_remove(GArray *acls, const struct acl *acl);        /* false: it is not there */
 /* NULL: there is no such operation. */
 const char *acl_operation_name(int8_t operation);
+/* Returns Kafka's name of a type of resource, such as Topic. */
+const char *acl_resource_type_name(int8_t type);
 /* Returns the set of the operations that Kafka checks on this type of resource. All is not one of them. */
 unsigned acl_operations_of(int8_t type);
 /* The same for one cluster. KRaft also checks Delete on the resource Cluster, although kafka-acls.sh rejects it. */

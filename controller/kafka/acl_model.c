@@ -266,6 +266,7 @@ static struct acl_decision decide_by_own_files(const AclModel *m, const struct a
 {
     struct acl_decision decision = {0};
     g_autoptr(GPtrArray) files = covering_files(m, &q->resource);
+    decision.has_files = files->len > 0;
     for (guint i = 0; i < files->len; i++) {
         g_autoptr(GPtrArray) entries = entries_for(files->pdata[i], q->principal, /* also_narrower= */ false);
         for (guint k = 0; k < entries->len; k++) {
@@ -280,7 +281,7 @@ static struct acl_decision decide_by_own_files(const AclModel *m, const struct a
 struct acl_decision acl_model_decide(const AclModel *m, const struct acl_question *q)
 {
     struct acl_decision d = decide_by_own_files(m, q);
-    if (q->resource.type != ACL_RESOURCE_TOPIC)
+    if (q->resource.type != ACL_RESOURCE_TOPIC || m->cluster_operations == 0)
         return d;
     const struct acl_decision cluster =
             decide_by_own_files(m, &(struct acl_question){ACL_THE_CLUSTER, q->principal, q->host});

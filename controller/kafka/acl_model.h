@@ -30,6 +30,7 @@ struct acl_question {
 struct acl_decision {
     unsigned operations[ACL_ALLOW + 1];         /* For each permission, the set of the operations that get it. */
     const struct acl_file *files[N_OPERATIONS]; /* The file with the narrowest resource that has a deciding entry. */
+    bool has_files;                             /* The resource has an entry, for whatever principal and operation. */
 };
 
 typedef struct acl_model AclModel;

@@ -185,8 +185,10 @@ void cluster_feed(struct cluster *c, const struct commit *commit)
 {
     kafka_policy_feed(c->policy, commit);
     controller_thread_feed(c->controller, commit);
-    if (c->engine)
+    if (c->engine) {
+        server_feed(c->server, commit);
         engine_feed(c->engine, commit);
+    }
 }
 
 static void on_settled(void *arg)

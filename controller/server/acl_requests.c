@@ -1,5 +1,4 @@
-/* CreateAcls, DescribeAcls and DeleteAcls (AclAuthorizer). As in Kafka they need an authorizer in the broker's file;
- * what it would decide is nobody's matter here. */
+/* CreateAcls, DescribeAcls and DeleteAcls (AclAuthorizer). As in Kafka they need an authorizer in the broker's file. */
 #include <errno.h>
 #include <string.h>
 #include "controller/kafka/lookup.h"
@@ -18,14 +17,6 @@ struct filter {
 #define MAX_FILTERS 1000 /* in one request: each looks at all entries */
 
 static const char no_authorizer[] = "No Authorizer is configured on the broker";
-
-static bool has_authorizer(const struct call *call)
-{
-    const struct brokers_port *brokers = &call->server->brokers;
-    g_autofree char *name =
-            brokers->file_value(brokers->ctx, connection_broker(call->connection), "authorizer.class.name");
-    return name && *name;
-}
 
 /* Kafka cannot parse a request with the code 0, UNKNOWN. True: the call has ended. */
 static bool drop_unknown(struct call *call, int8_t type, int8_t pattern, int8_t operation, int8_t permission)
@@ -125,7 +116,7 @@ void handle_describe_acls(struct call *call)
             q->ResourceNameFilter, q->PrincipalFilter, q->HostFilter};
     if (drop_unknown(call, f.type, f.pattern, f.operation, f.permission))
         return;
-    if (has_authorizer(call)) {
+    if (call->access.has_authorizer) {
         each_match(call, &f, describe, NULL);
     } else {
         r->ErrorCode = KERR_SECURITY_DISABLED;
@@ -199,7 +190,7 @@ void handle_create_acls(struct call *call)
 {
     const struct CreateAclsRequest *q = call->request;
     struct CreateAclsResponse *r = call->response;
-    bool may = has_authorizer(call), has_filter = false;
+    bool may = call->access.has_authorizer, has_filter = false;
     WIRE_FOREACH (c, q->Creations) {
         if (drop_unknown(call, c->ResourceType, c->ResourcePatternType, c->Operation, c->PermissionType))
             return;
@@ -282,7 +273,7 @@ void handle_delete_acls(struct call *call)
 {
     const struct DeleteAclsRequest *q = call->request;
     struct DeleteAclsResponse *r = call->response;
-    bool may = has_authorizer(call);
+    bool may = call->access.has_authorizer;
     if (q->Filters.n > MAX_FILTERS) {
         unsupported_drop(call, E2BIG, "it may have at most %d filters", MAX_FILTERS);
         return;

@@ -127,7 +127,8 @@ static struct fault find_fault(const struct alteration *a)
         return f;
     if (a->type == RESOURCE_TOPIC)
         return fault_of_topic(a);
-    return a->refusal ? fault(KERR_INVALID_REQUEST, a->refusal) : f;
+    return a->refusal ? fault(KERR_INVALID_REQUEST, a->refusal)
+                      : fault(gate_cluster(a->call, OPERATION_ALTER_CONFIGS), NULL);
 }
 
 /* ---- each resource ---- */

@@ -7,6 +7,7 @@ struct api {
     const struct wire_message *request;
     int16_t max_version; /* Kafka 3.9's; the message may have later ones */
     void (*handle)(struct call *call);
+    int8_t on_cluster; /* The operation on the resource Cluster without which the whole request is denied, or 0. */
 };
 
 /* Handles a request that has arrived, or closes the connection. */

@@ -168,9 +168,11 @@ static void create_missing_topics(struct call *call)
     WIRE_FOREACH (topic, response->Topics) {
         if (!is_enabled || !is_missing(topic))
             continue;
-        topic->ErrorCode = (int16_t)gate_topic(call, OPERATION_CREATE, topic->Name);
+        topic->ErrorCode = (int16_t)gate_creation(call, topic->Name);
         if (topic->ErrorCode == KERR_NONE)
             create_topic(call, topic);
+        else
+            topic->TopicAuthorizedOperations = INT32_MIN;
     }
     call_part_done(call);
 }

@@ -8,6 +8,8 @@
 void call_free(struct call *call)
 {
     g_clear_pointer(&call->fault, fault_line_unref);
+    if (call->access.denials)
+        g_string_free(call->access.denials, TRUE);
     connection_unref(call->connection);
     g_ptr_array_unref(call->topics);
     g_hash_table_unref(call->seen);

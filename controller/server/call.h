@@ -22,7 +22,13 @@ struct call {
     struct subjects subjects;
     FaultLine *fault;       /* The line of `.state/faults` that the request has met, or NULL. */
     enum kafka_error error; /* It fails the whole request, which then changes nothing (gate.h). */
-    void *response;         /* with its defaults at first */
+    struct {
+        bool has_authorizer, allows_everyone; /* The broker's settings. */
+        const char *host;                     /* The client's address as ACLs spell it, or NULL if no ACL applies. */
+        GString *denials;                     /* The details for the log, or NULL. */
+        unsigned n_denials;
+    } access;       /* of gate.c */
+    void *response; /* with its defaults at first */
     bool all_topics;
     bool describes_broker;               /* `configs` must include the broker's own config */
     GPtrArray *topics;                   /* char*, borrowed: see call_metadata() */

@@ -4,6 +4,7 @@
 #include "controller/readers/group.h"
 #include "controller/server/addresses.h"
 #include "controller/server/apis.h"
+#include "controller/server/gate.h"
 #include "fs/tree/path.h"
 
 enum { KEY_GROUP, KEY_TRANSACTION, KEY_SHARE };
@@ -26,7 +27,7 @@ static int32_t find_oldest(const struct call *call)
     return -1;
 }
 
-struct coordinators coordinators_read(const struct call *call)
+struct coordinators coordinators_read(struct call *call)
 {
     g_autoptr(TopicAssignment) topic = topic_assignment_read(call->server->config.mirror, OFFSETS_TOPIC, NULL);
     struct coordinators c = {.call = call, .oldest = find_oldest(call)};
@@ -58,12 +59,18 @@ bool coordinators_is_local(const struct coordinators *c, const char *group)
 
 static struct FindCoordinatorResponse_Coordinator find(const struct coordinators *c, const char *key)
 {
-    const struct call *call = c->call;
+    struct call *call = c->call;
     const struct FindCoordinatorRequest *q = call->request;
     struct FindCoordinatorResponse_Coordinator found = {
             .Key = key, .NodeId = -1, .Host = "", .Port = -1, .ErrorCode = KERR_COORDINATOR_NOT_AVAILABLE};
     int32_t broker = -1;
-    if (q->KeyType == KEY_GROUP)
+    enum kafka_error denial = q->KeyType == KEY_GROUP ? gate_group(call, OPERATION_DESCRIBE, key)
+                              : q->KeyType == KEY_TRANSACTION
+                                      ? gate(call, OPERATION_DESCRIBE, ACL_RESOURCE_TRANSACTIONAL_ID, key)
+                                      : KERR_NONE;
+    if (denial != KERR_NONE)
+        found.ErrorCode = (int16_t)denial;
+    else if (q->KeyType == KEY_GROUP)
         broker = coordinator_of(c, key);
     else if (q->KeyType == KEY_TRANSACTION) /* Every broker can tell that there are none. */
         broker = connection_broker(call->connection);

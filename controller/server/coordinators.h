@@ -9,11 +9,11 @@
 #include "controller/server/call.h"
 
 struct coordinators {
-    const struct call *call;
+    struct call *call;
     int32_t partitions; /* of __consumer_offsets; 0: there is no such topic */
     int32_t oldest;     /* of the brokers that the client can reach; -1: there is none */
 };
 
-struct coordinators coordinators_read(const struct call *call);
+struct coordinators coordinators_read(struct call *call);
 /* Is the broker that was called the coordinator of this group? */
 bool coordinators_is_local(const struct coordinators *c, const char *group);

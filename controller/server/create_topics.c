@@ -40,6 +40,21 @@ static bool all_have_leaders(const struct call *call)
     return true;
 }
 
+/* Without DescribeConfigs, a client learns nothing about the topic that it has created. */
+static void answer_what_is_visible(struct call *call)
+{
+    struct CreateTopicsResponse *r = call->response;
+    WIRE_FOREACH (t, r->Topics)
+        if (!(gate_operations(call, ACL_RESOURCE_TOPIC, t->Name) & OPERATION_BIT(OPERATION_DESCRIBE_CONFIGS)))
+            *t = (topic_result){.Name = t->Name,
+                    .ErrorCode = t->ErrorCode,
+                    .ErrorMessage = t->ErrorMessage,
+                    .TopicConfigErrorCode = KERR_TOPIC_AUTHORIZATION_FAILED,
+                    .NumPartitions = -1,
+                    .ReplicationFactor = -1};
+    call_answer(call);
+}
+
 static void answer(struct call *call)
 {
     const struct broker_metadata *m = call->metadata;
@@ -50,7 +65,7 @@ static void answer(struct call *call)
         if (t->ErrorCode == KERR_NONE && (!m || q->timeoutMs <= 0 || !topic_has_leaders(m, t->Name, t->NumPartitions)))
             set_fault(t, (struct fault){KERR_REQUEST_TIMED_OUT, NULL});
     }
-    call_answer(call);
+    answer_what_is_visible(call);
 }
 
 static void part_done(struct call *call)
@@ -59,7 +74,7 @@ static void part_done(struct call *call)
     if (--call->pending > 0)
         return;
     if (q->validateOnly)
-        call_answer(call);
+        answer_what_is_visible(call);
     else
         wait_for_metadata(call, q->timeoutMs, all_have_leaders, answer);
 }
@@ -210,7 +225,7 @@ static void handle_topic(struct call *call, const struct broker_metadata *m, con
 {
     struct topic_assignment *a = topic_assignment_new();
     g_autoptr(GHashTable) configs = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
-    struct fault fault = {.error = gate_topic(call, OPERATION_CREATE, asked->Name)};
+    struct fault fault = {.error = gate_creation(call, asked->Name)};
     a->version = 3;
     if (fault.error == KERR_NONE && broker_metadata_find(m, asked->Name))
         fault = fault_of_errno(call, asked->Name, EEXIST, NULL);

@@ -65,6 +65,11 @@ static void marked(struct call *call, void *about, int err, const char *why)
 
 static enum kafka_error why_not_deletable(struct call *call, topic_result *t)
 {
+    if (t->Name && topic_id_is_set(&t->TopicId) &&
+            !gate_allows(call, OPERATION_DESCRIBE, ACL_RESOURCE_TOPIC, t->Name)) {
+        t->Name = NULL; /* The response must not reveal it. */
+        return KERR_TOPIC_AUTHORIZATION_FAILED;
+    }
     enum kafka_error error = t->Name ? gate_topic(call, OPERATION_DELETE, t->Name) : KERR_UNKNOWN_TOPIC_ID;
     return error != KERR_NONE || broker_metadata_find(call->metadata, t->Name) ? error
                                                                                : KERR_UNKNOWN_TOPIC_OR_PARTITION;

@@ -3,6 +3,7 @@
 #include <string.h>
 #include "controller/kafka/znodes.h"
 #include "controller/server/apis.h"
+#include "controller/server/gate.h"
 #include "controller/server/new_topic.h"
 #include "controller/server/resources.h"
 
@@ -143,8 +144,12 @@ static void answer(struct call *call)
         struct target t = {call, asked, wire_add(call->memory, r->Results)};
         t.result->ResourceType = t.asked->ResourceType;
         t.result->ResourceName = t.asked->ResourceName;
-        if (refusal)
-            fail(&t, KERR_INVALID_REQUEST, refusal);
+        enum kafka_error error = refusal ? KERR_INVALID_REQUEST
+                                 : asked->ResourceType == RESOURCE_TOPIC
+                                         ? gate_topic(call, OPERATION_DESCRIBE_CONFIGS, asked->ResourceName)
+                                         : gate_cluster(call, OPERATION_DESCRIBE_CONFIGS);
+        if (error != KERR_NONE)
+            fail(&t, error, refusal);
         else if (asked->ResourceType == RESOURCE_TOPIC)
             describe_topic(&t);
         else if (asked->ResourceType != RESOURCE_CLIENT_METRICS)

@@ -25,6 +25,8 @@ static void log_call(const struct call *call, const char *result)
         request_log_detail(details, "validate-only", NULL);
     if (call->fault)
         request_log_detail(details, "fault", NULL);
+    if (call->access.denials)
+        g_string_append(details, call->access.denials->str);
     const char *request = unsupported_api_name(call->header.key);
     request_log_add(call->server->config.requests,
             &(struct logged_request){connection_broker(call->connection), call->header.client_id, call->principal,

@@ -38,13 +38,19 @@ struct fetch {
     struct coordinators coordinators;
 };
 
-static void add_partition(
+static bool may_describe(const struct fetch *f, const char *topic)
+{
+    return gate_allows(f->call, OPERATION_DESCRIBE, ACL_RESOURCE_TOPIC, topic);
+}
+
+static struct OffsetFetchResponsePartitions *add_partition(
         const struct fetch *f, struct OffsetFetchResponseTopics *topic, const struct group_partition *stored)
 {
     struct OffsetFetchResponsePartitions *p = wire_add(f->call->memory, topic->Partitions);
     p->PartitionIndex = stored->partition;
     p->CommittedOffset = stored->committed;
     p->Metadata = stored->metadata;
+    return p;
 }
 
 /* The whole group fails, because Kafka's admin client takes a partition with an error for one without an offset. */
@@ -65,7 +71,7 @@ static void fetch_all(const struct fetch *f, struct OffsetFetchResponseGroup *re
     if (stored_group_exists(f->tree, g.id))
         stored_group_read_offsets(f->tree, f->call->memory, &g);
     WIRE_FOREACH (p, g.offsets) {
-        if (!partition_exists(f->tree, f->topics, p->topic, p->partition))
+        if (!partition_exists(f->tree, f->topics, p->topic, p->partition) || !may_describe(f, p->topic))
             continue;
         if (p->committed < 0)
             refuse_invalid(f, ret, p->topic, p->partition);
@@ -76,16 +82,12 @@ static void fetch_all(const struct fetch *f, struct OffsetFetchResponseGroup *re
     }
 }
 
-/* The offset is -1 if there is none, or the group has failed. */
-static struct group_partition fetch_one(
-        const struct fetch *f, struct OffsetFetchResponseGroup *group, const char *topic, int32_t partition)
+/* Leaves `p` as it is if there is no offset, or the group has failed. */
+static void fetch_one(const struct fetch *f, struct OffsetFetchResponseGroup *group, struct group_partition *p)
 {
-    struct group_partition p = {.topic = topic, .partition = partition, .committed = -1, .metadata = ""};
-    if (group->ErrorCode != KERR_NONE || !partition_exists(f->tree, f->topics, topic, partition))
-        return p;
-    if (stored_offset_read(f->tree, f->call->memory, group->GroupId, &p) && p.committed < 0)
-        refuse_invalid(f, group, topic, partition);
-    return p;
+    if (group->ErrorCode == KERR_NONE && partition_exists(f->tree, f->topics, p->topic, p->partition) &&
+            stored_offset_read(f->tree, f->call->memory, group->GroupId, p) && p->committed < 0)
+        refuse_invalid(f, group, p->topic, p->partition);
 }
 
 static void fetch_group(
@@ -93,16 +95,21 @@ static void fetch_group(
 {
     const int version = f->call->header.version;
     ret->GroupId = q->GroupId;
-    if (version != ZOOKEEPER_VERSION && !coordinators_is_local(&f->coordinators, q->GroupId))
+    if (!gate_allows(f->call, OPERATION_DESCRIBE, ACL_RESOURCE_GROUP, q->GroupId))
+        ret->ErrorCode = KERR_GROUP_AUTHORIZATION_FAILED;
+    else if (version != ZOOKEEPER_VERSION && !coordinators_is_local(&f->coordinators, q->GroupId))
         ret->ErrorCode = KERR_NOT_COORDINATOR;
     else if (q->Topics.n < 0)
         fetch_all(f, ret);
     WIRE_FOREACH (asked, q->Topics) {
         struct OffsetFetchResponseTopics *topic = wire_add(f->call->memory, ret->Topics);
         topic->Name = asked->Name;
+        bool is_denied = ret->ErrorCode == KERR_NONE && !may_describe(f, asked->Name);
         WIRE_FOREACH (partition, asked->PartitionIndexes) {
-            const struct group_partition stored = fetch_one(f, ret, asked->Name, *partition);
-            add_partition(f, topic, &stored);
+            struct group_partition p = {.topic = asked->Name, .partition = *partition, .committed = -1, .metadata = ""};
+            if (!is_denied)
+                fetch_one(f, ret, &p);
+            add_partition(f, topic, &p)->ErrorCode = is_denied ? KERR_TOPIC_AUTHORIZATION_FAILED : KERR_NONE;
         }
     }
     if (ret->ErrorCode != KERR_NONE && version >= GROUP_ERROR_VERSION)
@@ -119,8 +126,8 @@ static void add_unbatched(struct call *call, int16_t group_error, const struct O
         p->PartitionIndex = fetched->PartitionIndex;
         p->CommittedOffset = fetched->CommittedOffset;
         p->Metadata = fetched->Metadata;
-        p->ErrorCode = group_error;
-        if (call->header.version == ZOOKEEPER_VERSION && group_error == KERR_NONE && p->CommittedOffset < 0)
+        p->ErrorCode = (int16_t)(group_error != KERR_NONE ? group_error : fetched->ErrorCode);
+        if (call->header.version == ZOOKEEPER_VERSION && p->ErrorCode == KERR_NONE && p->CommittedOffset < 0)
             p->ErrorCode = KERR_UNKNOWN_TOPIC_OR_PARTITION;
     }
 }
@@ -295,6 +302,7 @@ void handle_offset_commit(struct call *call)
 {
     const struct OffsetCommitRequest *q = call->request;
     struct offsets_change *c = change_new(call, q->GroupId);
+    call->error = gate_group(call, OPERATION_READ, q->GroupId);
     WIRE_FOREACH (topic, q->Topics)
         WIRE_FOREACH (p, topic->Partitions)
             call_count(call, call_partition_key(call, topic->Name, p->PartitionIndex));
@@ -372,6 +380,7 @@ void handle_delete_offsets(struct call *call)
     const struct OffsetDeleteRequest *q = call->request;
     struct OffsetDeleteResponse *r = call->response;
     struct offsets_change *c = change_new(call, q->GroupId);
+    call->error = gate_group(call, OPERATION_DELETE, q->GroupId);
     if (!*q->GroupId)
         r->ErrorCode = KERR_INVALID_GROUP_ID;
     else if (!is_local(c))

@@ -6,8 +6,6 @@
 #include "controller/server/gate.h"
 #include "controller/server/operation.h"
 
-/* As for topics in metadata.c: Read, Delete and Describe. */
-#define ALL_GROUP_OPERATIONS 0x148
 #define GROUP_TYPE "classic"
 
 /* A group that only stores offsets has none. */
@@ -42,13 +40,14 @@ void handle_list_groups(struct call *call)
     const bool wants_type = passes(q->TypesFilter.items, q->TypesFilter.n, GROUP_TYPE);
     const bool wants_stable = passes(q->StatesFilter.items, q->StatesFilter.n, "Stable");
     const bool wants_empty = passes(q->StatesFilter.items, q->StatesFilter.n, "Empty");
+    const bool sees_all = gate_cluster_allows(call, OPERATION_DESCRIBE);
     const group_list groups = stored_groups_list(tree, call->memory);
     WIRE_FOREACH (g, groups) {
         if (!wants_type || !coordinators_is_local(&coordinators, g->id))
             continue;
         stored_group_read_members(tree, call->memory, g);
         bool wants_state = g->members.n > 0 ? wants_stable : wants_empty;
-        if (wants_state)
+        if (wants_state && (sees_all || gate_allows(call, OPERATION_DESCRIBE, ACL_RESOURCE_GROUP, g->id)))
             *wire_add(call->memory, r->Groups) = (struct ListGroupsResponse_ListedGroup){.GroupId = g->id,
                     .ProtocolType = protocol_type(g),
                     .GroupState = g->state,
@@ -104,7 +103,7 @@ static void describe_group(const struct call *call, struct DescribeGroupsRespons
     WIRE_FOREACH (m, g.members)
         describe_member(call, m, wire_add(call->memory, ret->Members));
     if (((const struct DescribeGroupsRequest *)call->request)->IncludeAuthorizedOperations)
-        ret->AuthorizedOperations = ALL_GROUP_OPERATIONS;
+        ret->AuthorizedOperations = gate_operations(call, ACL_RESOURCE_GROUP, g.id);
 }
 
 void handle_describe_groups(struct call *call)

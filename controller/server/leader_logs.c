@@ -63,13 +63,16 @@ enum { DEBUGGING_REPLICA = -2 };
 typedef struct ListOffsetsResponse_ListOffsetsPartitionResponse offset_result;
 
 static enum kafka_error check_asked_offset(
-        const struct call *call, const char *topic, const struct ListOffsetsRequest_ListOffsetsPartition *asked)
+        struct call *call, const char *topic, const struct ListOffsetsRequest_ListOffsetsPartition *asked)
 {
     int16_t version = call->header.version;
     int64_t lowest = version >= 9   ? LATEST_TIERED
                      : version == 8 ? EARLIEST_LOCAL
                      : version == 7 ? MAX_TIMESTAMP
                                     : EARLIEST;
+    enum kafka_error error = gate_topic(call, OPERATION_DESCRIBE, topic);
+    if (error != KERR_NONE)
+        return error;
     if (version > 0 && call_counted(call, call_partition_key(call, topic, asked->PartitionIndex)) > 1)
         return KERR_INVALID_REQUEST;
     return asked->Timestamp < lowest ? KERR_UNSUPPORTED_VERSION : KERR_NONE;
@@ -305,12 +308,15 @@ void handle_delete_records(struct call *call)
 
 typedef struct DescribeProducersResponse_PartitionResponse producers_result;
 
-static void answer_producers(const struct running_broker *b, const char *topic, int32_t partition, producers_result *p)
+static void answer_producers(
+        struct call *call, const struct running_broker *b, const char *topic, int32_t partition, producers_result *p)
 {
     struct replica_view view;
     p->PartitionIndex = partition;
     p->ErrorCode = (int16_t)(topic_name_why_bad(topic) ? KERR_INVALID_TOPIC_EXCEPTION
-                                                       : find_refusal(b, topic, partition, ANY_EPOCH, true, &view));
+                                                       : gate_topic(call, OPERATION_READ, topic));
+    if (p->ErrorCode == KERR_NONE)
+        p->ErrorCode = (int16_t)find_refusal(b, topic, partition, ANY_EPOCH, true, &view);
     if (p->ErrorCode == KERR_NONE && log_of(b, &view).size > 0) {
         p->ErrorCode = KERR_UNKNOWN_SERVER_ERROR;
         p->ErrorMessage = "The log holds messages, and kafkafs does not read their producer state.";
@@ -327,7 +333,7 @@ static void read_producers(struct call *call, const struct running_broker *b)
         struct DescribeProducersResponse_TopicResponse *t = wire_add(call->memory, r->Topics);
         t->Name = asked->Name;
         for (int32_t k = 0; k < asked->PartitionIndexes.n; k++)
-            answer_producers(b, t->Name, asked->PartitionIndexes.items[k], wire_add(call->memory, t->Partitions));
+            answer_producers(call, b, t->Name, asked->PartitionIndexes.items[k], wire_add(call->memory, t->Partitions));
     }
 }
 

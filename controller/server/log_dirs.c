@@ -94,7 +94,10 @@ void handle_describe_log_dirs(struct call *call)
     WIRE_FOREACH (t, q->Topics)
         WIRE_FOREACH (partition, t->Partitions)
             call_count(call, call_partition_key(call, t->Topic, *partition));
-    call_ask(call, read_dirs, call_answer);
+    if (gate_cluster_allows(call, OPERATION_DESCRIBE))
+        call_ask(call, read_dirs, call_answer);
+    else /* Before version 3, an empty response is the only sign of a denial. */
+        call_answer(call);
 }
 
 /* ---- AlterReplicaLogDirs ---- */

@@ -4,11 +4,15 @@
 #include "controller/server/addresses.h"
 #include "controller/server/apis.h"
 #include "controller/server/auto_creation.h"
+#include "controller/server/gate.h"
 #include "controller/server/new_topic.h"
 
-/* Without an authorizer everybody may do everything: AclEntry.supportedOperations, a bit for each AclOperation. */
-#define ALL_TOPIC_OPERATIONS 0xDF8
-#define ALL_CLUSTER_OPERATIONS 0x1FA0
+/* Kafka reports no operation to a client that may not describe the cluster. */
+static int32_t cluster_operations(const struct call *call)
+{
+    int32_t operations = gate_operations(call, ACL_RESOURCE_CLUSTER, ACL_THE_CLUSTER.name);
+    return operations & OPERATION_BIT(OPERATION_DESCRIBE) ? operations : 0;
+}
 
 /* ---- brokers ---- */
 
@@ -93,7 +97,7 @@ static struct MetadataResponseTopic *add_topic(const struct call *call, const ch
     t->Name = call_text(call, name);
     t->IsInternal = name && topic_is_internal(name);
     if (name && ((const struct MetadataRequest *)call->request)->IncludeTopicAuthorizedOperations)
-        t->TopicAuthorizedOperations = ALL_TOPIC_OPERATIONS;
+        t->TopicAuthorizedOperations = gate_operations(call, ACL_RESOURCE_TOPIC, name);
     return t;
 }
 
@@ -127,8 +131,13 @@ static bool asks_by_id(const struct MetadataRequest *q)
     return false;
 }
 
+static bool may_describe(struct call *call, const char *topic)
+{
+    return gate_allows(call, OPERATION_DESCRIBE, ACL_RESOURCE_TOPIC, topic);
+}
+
 /* Each topic is described once, however often it is asked for. */
-static void add_asked_topics(const struct call *call, const struct broker_metadata *m, const GArray *reachable)
+static void add_asked_topics(struct call *call, const struct broker_metadata *m, const GArray *reachable)
 {
     const struct MetadataRequest *q = call->request;
     g_autoptr(GHashTable) seen = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
@@ -141,13 +150,16 @@ static void add_asked_topics(const struct call *call, const struct broker_metada
                 !g_hash_table_add(seen, g_strdup(name ? name : id)))
             continue;
         const struct topic_metadata *found = name ? broker_metadata_find(m, name) : find_by_id(m, &asked->TopicId);
-        if (found) {
+        bool is_denied = (name || found) && !may_describe(call, found ? found->topic->name : name);
+        if (found && !is_denied) {
             add_known_topic(call, m, reachable, found);
             continue;
         }
-        struct MetadataResponseTopic *t = add_topic(call, name);
+        struct MetadataResponseTopic *t = add_topic(call, is_denied ? NULL : name);
+        t->Name = name;
         t->TopicId = asked->TopicId;
-        t->ErrorCode = !name                      ? KERR_UNKNOWN_TOPIC_ID
+        t->ErrorCode = is_denied                  ? KERR_TOPIC_AUTHORIZATION_FAILED
+                       : !name                    ? KERR_UNKNOWN_TOPIC_ID
                        : topic_name_why_bad(name) ? KERR_INVALID_TOPIC_EXCEPTION
                                                   : KERR_UNKNOWN_TOPIC_OR_PARTITION;
     }
@@ -176,9 +188,12 @@ static void answer_metadata(struct call *call)
     r->ControllerId = m->controller_id;
     subjects_resolve(call);
     if (q->IncludeClusterAuthorizedOperations)
-        r->ClusterAuthorizedOperations = ALL_CLUSTER_OPERATIONS;
-    for (guint i = 0; metadata_wants_all(call) && i < m->topics->len; i++)
-        add_known_topic(call, m, reachable, &g_array_index(m->topics, struct topic_metadata, i));
+        r->ClusterAuthorizedOperations = cluster_operations(call);
+    for (guint i = 0; metadata_wants_all(call) && i < m->topics->len; i++) {
+        const struct topic_metadata *topic = &g_array_index(m->topics, struct topic_metadata, i);
+        if (may_describe(call, topic->topic->name))
+            add_known_topic(call, m, reachable, topic);
+    }
     add_asked_topics(call, m, reachable);
     auto_creation_answer(call);
 }
@@ -219,7 +234,7 @@ static void answer_describe_cluster(struct call *call)
     r->ClusterId = find_cluster_id(call);
     r->ControllerId = m->controller_id;
     if (q->IncludeClusterAuthorizedOperations)
-        r->ClusterAuthorizedOperations = ALL_CLUSTER_OPERATIONS;
+        r->ClusterAuthorizedOperations = cluster_operations(call);
     call_answer(call);
 }
 

@@ -5,6 +5,7 @@
 #include "controller/kafka/znodes.h"
 #include "controller/server/apis.h"
 #include "controller/server/entities.h"
+#include "controller/server/gate.h"
 #include "controller/server/resources.h"
 #include "controller/server/operation.h"
 
@@ -186,7 +187,9 @@ void handle_alter_user_scram_credentials(struct call *call)
         return;
     }
     validate_all(call);
-    if (!call_is_for_controller(call))
+    if (call_is_for_controller(call))
+        call->error = gate_cluster(call, OPERATION_ALTER);
+    else
         WIRE_FOREACH (result, r->Results)
             refuse(result, KERR_NOT_CONTROLLER, "This is not the correct controller for this cluster.");
     call->pending = (unsigned)r->Results.n + 1;

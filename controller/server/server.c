@@ -3,6 +3,7 @@
 #include "controller/server/addresses.h"
 #include "controller/server/admission.h"
 #include "controller/server/apis.h"
+#include "controller/server/authorizer.h"
 #include "controller/server/dispatch.h"
 #include "controller/server/authenticator.h"
 #include "controller/server/server_core.h"
@@ -72,6 +73,7 @@ struct server *server_new(const struct server_config *config)
     s->waiting = g_ptr_array_new();
     s->stalled = g_ptr_array_new();
     s->logins = g_ptr_array_new();
+    s->authorizer = authorizer_new(config->mirror);
     faults_observe(config->faults, faults_changed, s);
     s->network = network_new(&(struct network_config){.ctx = s,
             .admits = admits,
@@ -93,6 +95,11 @@ int server_start(struct server *s, const struct admin *admin, const struct broke
     return network_start(s->network);
 }
 
+void server_feed(struct server *s, const struct commit *commit)
+{
+    authorizer_feed(s->authorizer, commit);
+}
+
 void server_stop(struct server *s)
 {
     network_stop(s->network);
@@ -106,6 +113,7 @@ void server_free(struct server *s)
     g_ptr_array_unref(s->waiting);
     g_ptr_array_unref(s->stalled);
     g_ptr_array_unref(s->logins);
+    authorizer_free(s->authorizer);
     g_hash_table_unref(s->addresses);
     pthread_mutex_destroy(&s->lock);
     g_free(s->address);

@@ -48,6 +48,8 @@ struct clients_port server_port(struct server *s);
 /* 0 or -errno. All three are asked from now on. */
 int server_start(struct server *s, const struct admin *admin, const struct brokers_port *brokers,
         const struct controller_port *controller);
+/* Tells the brokers of a commit, before its author learns of it. Store thread. */
+void server_feed(struct server *s, const struct commit *commit);
 /* Returns when no request is in work: store and engine must still run. */
 void server_stop(struct server *s);
 void server_free(struct server *s);

@@ -12,6 +12,7 @@ struct server {
     struct brokers_port brokers;
     struct controller_port controller;
     struct network *network;
+    struct authorizer *authorizer;
     struct unsupported_log unsupported;
     char *address;
     int64_t next_refusal_report_ms; /* This keeps refused connections from flooding `.state/errors`. */

@@ -1,5 +1,6 @@
 /* Transactions: there are none, since nobody produces here. */
 #include "controller/server/apis.h"
+#include "controller/server/gate.h"
 
 void handle_list_transactions(struct call *call)
 {
@@ -20,7 +21,9 @@ void handle_describe_transactions(struct call *call)
     for (int32_t i = 0; i < q->TransactionalIds.n; i++) {
         struct DescribeTransactionsResponse_TransactionState *t = wire_add(call->memory, r->TransactionStates);
         t->TransactionalId = q->TransactionalIds.items[i];
-        t->ErrorCode = *t->TransactionalId ? KERR_TRANSACTIONAL_ID_NOT_FOUND : KERR_INVALID_REQUEST;
+        t->ErrorCode = (int16_t)gate(call, OPERATION_DESCRIBE, ACL_RESOURCE_TRANSACTIONAL_ID, t->TransactionalId);
+        if (t->ErrorCode == KERR_NONE)
+            t->ErrorCode = *t->TransactionalId ? KERR_TRANSACTIONAL_ID_NOT_FOUND : KERR_INVALID_REQUEST;
     }
     call_answer(call);
 }

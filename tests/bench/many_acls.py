@@ -35,7 +35,7 @@ def diff_seconds(program: str, source: str, directory: Path) -> float:
 
 def measure(tools: Any, count: int) -> dict[str, list[float]]:
     """Returns the seconds of each round, for a directory that replaces one user in every file."""
-    cluster = Cluster(1, extra='authorizer.class.name=kafka.security.authorizer.AclAuthorizer\n')
+    cluster = Cluster(1, extra='authorizer.class.name=kafka.security.authorizer.AclAuthorizer\nsuper.users=User:ANONYMOUS\n')
     directory = Path(cluster.w, 'directory')
     write(Path(cluster.m), count, 'old')
     write(directory / 'access', count, 'new')

@@ -16,6 +16,8 @@ unpack() {
     C=$OLD
     # The directory has moved (4596372 wrote absolute log dirs), and fixed ports would collide with other tests.
     sed -i -E "s|^log.dirs=/srv/|log.dirs=$W/old/|; /^listeners=/s/[0-9]+\$/0/" "$W"/old/*/*.properties
+    # This is the changelog's upgrade step for brokers with an authorizer.
+    sed -i '/^authorizer.class.name=/a super.users=User:ANONYMOUS' "$W"/old/*/*.properties
     grep -q '^/brokers/topics/orders ' "$OLD.dump"
     grep -q '^./brokers/topics/orders user.zk.czxid=' "$OLD.tree"
 }

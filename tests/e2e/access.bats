@@ -7,7 +7,7 @@ load ../lib/held
 F=kafka-acl/Topic/t U=config/users/u/.data
 
 setup() {
-    new_cluster authorizer.class.name=kafka.security.authorizer.AclAuthorizer
+    new_cluster "${AUTHORIZER[@]}"
     H=$M
 }
 

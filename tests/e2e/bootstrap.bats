@@ -7,7 +7,7 @@ load ../lib/proxy
 ENOTSUP='Operation not supported' ETIMEDOUT='Connection timed out'
 
 setup() {
-    new_cluster authorizer.class.name=kafka.security.authorizer.AclAuthorizer
+    new_cluster "${AUTHORIZER[@]}"
     start_hosted -o notify
     M=$H topic orders '{"0":[1,2],"1":[3,1]}'
     other 'echo retention.ms=1000 >config/topics/orders'

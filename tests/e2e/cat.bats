@@ -5,7 +5,7 @@ load ../lib/mount
 load ../lib/proxy
 
 setup() {
-    new_cluster authorizer.class.name=kafka.security.authorizer.AclAuthorizer
+    new_cluster "${AUTHORIZER[@]}"
     DIRECTORY=$C
     start_hosted -o notify
     M=$H topic orders '{"0":[1,2],"1":[3,1]}'

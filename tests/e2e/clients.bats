@@ -22,7 +22,7 @@ $2" "$1"
     for b in 1 2; do
         printf '%s\n' broker.rack=r$b offsets.topic.replication.factor=1 offsets.topic.num.partitions=1 \
             auto.create.topics.enable=false allow.everyone.if.no.acl.found=true super.users=User:ANONYMOUS \
-            authorizer.class.name=kafka.security.authorizer.AclAuthorizer zookeeper.session.timeout.ms=4000 \
+            "${AUTHORIZER[@]}" zookeeper.session.timeout.ms=4000 \
             >>"$C/server-$b.properties"
         sed -i /controlled.shutdown.retry/d "$C/server-$b.properties"
     done

@@ -2,7 +2,7 @@
 load ../lib/mount
 
 setup() {
-    new_cluster listeners=PLAINTEXT://127.0.0.1:0 authorizer.class.name=kafka.security.authorizer.AclAuthorizer
+    new_cluster listeners=PLAINTEXT://127.0.0.1:0 "${AUTHORIZER[@]}"
 }
 
 # ask PYTHON: connect() returns a connection to broker 1 (tests/lib/kafka_wire.py).

@@ -8,9 +8,9 @@ load ../lib/proxy
 
 # Broker 3 has two log dirs, and would not put all its replicas into the second one by itself.
 setup() {
-    new_cluster authorizer.class.name=kafka.security.authorizer.AclAuthorizer
+    new_cluster "${AUTHORIZER[@]}"
     mkdir -p "$D"/3b/{orders-1,orders-2}
-    broker_file 3 "log.dirs=$D/3,$D/3b" authorizer.class.name=kafka.security.authorizer.AclAuthorizer >"$C/server-3.properties"
+    broker_file 3 "log.dirs=$D/3,$D/3b" "${AUTHORIZER[@]}" >"$C/server-3.properties"
     start_hosted -o notify
     M=$H topic orders '{"0":[1,2],"1":[3,1],"2":[2,3]}'
     M=$H topic empty '{"0":[1]}'

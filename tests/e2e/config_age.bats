@@ -3,7 +3,7 @@ load ../lib/mount
 load ../lib/proxy
 
 setup() {
-    new_cluster authorizer.class.name=kafka.security.authorizer.AclAuthorizer
+    new_cluster "${AUTHORIZER[@]}"
     start_hosted -o notify
     M=$H topic orders '{"0":[1,2]}'
     other 'echo segment.ms=900000 >config/topics/orders'

@@ -16,7 +16,7 @@ start() {
     start_kafkafs -o write,refresh=0
     L=$M
 }
-setup() { new_cluster authorizer.class.name=kafka.security.authorizer.AclAuthorizer; }
+setup() { new_cluster "${AUTHORIZER[@]}"; }
 # enter MOUNT
 enter() {
     cd "$1" && cat "$H/.state/settled" "$L/.state/settled" >/dev/null

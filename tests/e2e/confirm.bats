@@ -8,7 +8,7 @@ SECRET=c2VjcmV0
 # Topics t and u keep their messages for ever.
 setup() {
     local name
-    new_cluster authorizer.class.name=kafka.security.authorizer.AclAuthorizer
+    new_cluster "${AUTHORIZER[@]}"
     start_kafkafs -o confirm
     cd "$M" || return
     for name in t u; do

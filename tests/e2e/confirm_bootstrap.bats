@@ -6,7 +6,7 @@ load ../lib/proxy
 load ../lib/held
 
 setup() {
-    new_cluster authorizer.class.name=kafka.security.authorizer.AclAuthorizer
+    new_cluster "${AUTHORIZER[@]}"
     start_hosted -o notify
     M=$H topic t '{"0":[1,2]}'
     M=$H topic u '{"0":[1,2]}'

@@ -5,7 +5,7 @@ load ../lib/mount
 load ../lib/proxy
 
 setup() {
-    new_cluster authorizer.class.name=kafka.security.authorizer.AclAuthorizer allow.everyone.if.no.acl.found=true
+    new_cluster "${AUTHORIZER[@]}" allow.everyone.if.no.acl.found=true
     start_hosted -o notify
     M=$H topic orders '{"0":[1,2]}'
     M=$H topic other '{"0":[2,3]}'

@@ -19,7 +19,7 @@ mount_clone() {
     C=$W/clone
     rm -rf "$C"
     "$KAFKAFS" --clone "$1" "$C" >report
-    sed -i 's,^listeners=.*,listeners=PLAINTEXT://127.0.0.1:0\nauthorizer.class.name=kafka.security.authorizer.AclAuthorizer,' \
+    sed -i 's,^listeners=.*,listeners=PLAINTEXT://127.0.0.1:0\nauthorizer.class.name=kafka.security.authorizer.AclAuthorizer\nsuper.users=User:ANONYMOUS,' \
         "$C"/*.properties
     "$KAFKAFS" --check --fail-on=error,kraft,note "$C"
     start_kafkafs

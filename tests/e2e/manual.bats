@@ -196,11 +196,11 @@ clicks_has() { is "$(field "$M/config/topics/clicks" '.config["max.message.bytes
 
 # bats test_tags=slow
 @test "git.md: the repository reaches both clusters, and its pipeline approves only what is harmless" {
-    local authorizer=authorizer.class.name=kafka.security.authorizer.AclAuthorizer id file limit='.clicks.config["max.message.bytes"]'
-    tee -a "$C"/*.properties <<<"$authorizer"
+    local id file limit='.clicks.config["max.message.bytes"]'
+    printf '%s\n' "${AUTHORIZER[@]}" | tee -a "$C"/*.properties
     mkdir "$W"/other{,-cluster}
-    for id in 11 12; do broker_file $id "$authorizer" >"$W/other-cluster/server-$id.properties"; done
-    start_live_cluster "$authorizer"
+    for id in 11 12; do broker_file $id "${AUTHORIZER[@]}" >"$W/other-cluster/server-$id.properties"; done
+    start_live_cluster "${AUTHORIZER[@]}"
     echo retention.ms=-1 >"$M/config/topics/orders"
     mkdir -p "$M/kafka-acl/Topic"
     echo 'Allow Read * User:anna' >>"$M/kafka-acl/Topic/orders"

@@ -8,7 +8,7 @@ in_force() { cut -d= -f2 "$M/.state/brokers/1/quotas/$1"; }
 
 # A hosted cluster, loaded from what kafka:// shows of a KRaft cluster.
 setup() {
-    new_cluster authorizer.class.name=kafka.security.authorizer.AclAuthorizer
+    new_cluster "${AUTHORIZER[@]}"
     start_kafkafs
     stop_kafkafs
     {

@@ -7,7 +7,7 @@ F=kafka-acl/Topic/t
 G=.state/groups/g
 
 setup() {
-    new_cluster authorizer.class.name=kafka.security.authorizer.AclAuthorizer
+    new_cluster "${AUTHORIZER[@]}"
     start_kafkafs
     cd "$M" || return
     topic t '{"0":[1,2],"1":[1,2]}'

@@ -5,7 +5,7 @@ load ../lib/repository
 
 # The hosted cluster accepts every name that KRaft does, because it is loaded as a copy of a kafka:// tree.
 setup() {
-    new_cluster authorizer.class.name=kafka.security.authorizer.AclAuthorizer
+    new_cluster "${AUTHORIZER[@]}"
     start_kafkafs
     stop_kafkafs
     { "$KAFKAFS" --dump "$C" && echo '/cluster/origin data=admin-api'; } >"$W/dump"

@@ -12,7 +12,7 @@ told() {
 # authorize [SETTING]: restarts the brokers with an authorizer.
 authorize() {
     stop_kafkafs
-    printf '%s\n' authorizer.class.name=kafka.security.authorizer.AclAuthorizer "$@" | tee -a "$C"/*.properties >/dev/null
+    printf '%s\n' "${AUTHORIZER[@]}" "$@" | tee -a "$C"/*.properties >/dev/null
     start_kafkafs -o guard,listen=127.0.0.1
     settle
     mkdir -p "$M/kafka-acl/Topic"

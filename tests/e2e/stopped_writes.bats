@@ -6,7 +6,7 @@ load ../lib/held
 load ../lib/terminal
 
 setup() {
-    new_cluster authorizer.class.name=kafka.security.authorizer.AclAuthorizer allow.everyone.if.no.acl.found=true
+    new_cluster "${AUTHORIZER[@]}" allow.everyone.if.no.acl.found=true
     start_kafkafs -o notify
     LIVE=kafka://$(<"$M/.state/bootstrap")
     export LIVE W KAFKAFS XDG_STATE_HOME=$W/state XDG_RUNTIME_DIR=$W/runtime

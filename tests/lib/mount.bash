@@ -29,6 +29,10 @@ nap() {
 
 # ---- a cluster -------------------------------------------------------------------------------------------------------
 
+# The settings of a broker that stores ACLs, and applies none to a client without a login.
+# shellcheck disable=SC2034
+AUTHORIZER=(authorizer.class.name=kafka.security.authorizer.AclAuthorizer super.users=User:ANONYMOUS)
+
 # new_cluster [KEY=VALUE...]: three server.properties files with these settings beside the usual ones; nothing runs yet.
 new_cluster() {
     local b

@@ -7,7 +7,7 @@ export BAD='{"version":1,"config":{"flush.ms":"soon"}}' RISKY='{"version":1,"con
 
 setup() {
     export KAFKAFS XDG_STATE_HOME=$BATS_TEST_TMPDIR/state
-    new_cluster authorizer.class.name=kafka.security.authorizer.AclAuthorizer
+    new_cluster "${AUTHORIZER[@]}"
 }
 
 fill() {

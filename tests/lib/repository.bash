@@ -6,7 +6,7 @@ ACLS=$R/access/kafka-acl
 QUOTAS=$R/access/config
 
 start_repository() {
-    new_cluster authorizer.class.name=kafka.security.authorizer.AclAuthorizer
+    new_cluster "${AUTHORIZER[@]}"
     start_hosted -o notify
     # shellcheck disable=SC2034 # mount.bash reads it.
     M=$H
