@@ -19,7 +19,7 @@ setup() {
     settle
     start_broker 2
     settle
-    echo 'a 0 0 9' >"$M/.state/topics/a/offsets"
+    echo 'a 0 0 9 -' >"$M/.state/topics/a/offsets"
     mkdir -p "$M/consumers/h/offsets/a"
     echo 1 >"$M/consumers/h/offsets/a/0"
     python3 -B "$BATS_TEST_DIRNAME/../lib/every_request.py" "$M" "$(field "$M/brokers/ids/1" .port)" "$D/1b"
@@ -99,7 +99,7 @@ for broker in 1, 2:
     kill_broker 2
     start_broker 2
     echo none >"$M/.state/faults"
-    until_says "$M/.state/requests" ' 1 - User:ANONYMOUS AlterClientQuotas ok user=u1 fault'
+    until_says 1 grep -c ' 1 - User:ANONYMOUS AlterClientQuotas ok user=u1 fault' "$M/.state/requests"
     grep ' 2 - User:ANONYMOUS AlterClientQuotas dropped user=u2 fault' "$M/.state/requests"
     is "$(ls "$M/config/users")" u1
 }
