@@ -10,6 +10,7 @@ setup() {
     settle
 }
 
+# bats test_tags=slow
 @test "every version of every request takes every effect" {
     stop_kafkafs
     mkdir "$D/1b"
@@ -104,6 +105,7 @@ for broker in 1, 2:
     is "$(ls "$M/config/users")" u1
 }
 
+# bats test_tags=slow
 @test "a line of the log is bounded, keeps its columns, and shows no secret" {
     wire '
 b = connect(client="my tool\n%")

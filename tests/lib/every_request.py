@@ -143,6 +143,8 @@ def check_selection(name, version, condition, other):
     if f'"{other}"' not in json.dumps(REQUESTS[name]) or name in FAIL_AS_A_WHOLE:
         return
     for applied in '', 'applied':
+        FAULTS.write_text('none\n')
+        ask('OffsetCommit', 8)  # OffsetDelete fails as a whole if the group does not exist.
         response = suffer(name, version, f'error={ERROR} {applied} {condition}')
         failed = [code == CODE for code in codes(response)]
         is_single_group = other == 'h' and '"h"' not in json.dumps(response)
