@@ -49,12 +49,3 @@ char *credential_stored(
                     *server = g_base64_encode(server_key, size);
     return g_strdup_printf("salt=%s,stored_key=%s,server_key=%s,iterations=%d", salt_text, stored, server, iterations);
 }
-
-char *credential_field(const char *stored, const char *prefix)
-{
-    g_auto(GStrv) fields = g_strsplit(stored, ",", -1);
-    for (char **field = fields; *field; field++)
-        if (g_str_has_prefix(*field, prefix))
-            return g_strdup(*field + strlen(prefix));
-    return g_strdup("");
-}

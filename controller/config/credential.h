@@ -24,5 +24,3 @@ struct credential *credential_derive(int8_t mechanism, const char *password, int
 /* The value in a user's znode (ScramCredentialUtils.credentialToString), newly allocated. */
 char *credential_stored(
         int8_t mechanism, const void *salt, size_t salt_len, const void *salted, size_t salted_len, int32_t iterations);
-/* Returns a field of such a value, by a prefix such as "salt=", or "" if it is missing. The caller frees it. */
-char *credential_field(const char *stored, const char *prefix);

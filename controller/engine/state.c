@@ -37,24 +37,19 @@ static char *why_unreachable(const struct incarnation *inc)
     return inc->has_old_registration ? g_strdup("it could not register its new listeners; restart it") : NULL;
 }
 
-static bool requires_login(const struct incarnation *inc, const struct broker_endpoint *e)
-{
-    const char *mechanisms[N_MECHANISMS + 1];
-    return logins_mechanisms(inc->configs, e->listener, e->security_protocol, mechanisms);
-}
-
 /* A client that is given only an address cannot log in, so the endpoint is the first one that needs no login. */
 static void describe_listeners(const struct incarnation *inc, struct hosted_view *view)
 {
+    const char *mechanisms[4];
     view->endpoint = inc->n_endpoints > 0 ? &inc->endpoints[0] : NULL;
     for (size_t k = inc->n_endpoints; k-- > 0;)
-        if (!requires_login(inc, &inc->endpoints[k]))
+        if (!logins_mechanisms(
+                    inc->configs, inc->endpoints[k].listener, inc->endpoints[k].security_protocol, mechanisms))
             view->endpoint = &inc->endpoints[k];
-    for (size_t k = inc->n_ports; k-- > 0;) {
-        const struct broker_endpoint *e = &inc->ports[k];
-        if (e->port > 0 && strcmp(e->security_protocol, "PLAINTEXT") != 0 && !requires_login(inc, e))
-            view->unchecked = e;
-    }
+    for (size_t k = inc->n_ports; k-- > 0;)
+        if (inc->ports[k].port > 0 && strcmp(inc->ports[k].security_protocol, "PLAINTEXT") != 0 &&
+                !logins_mechanisms(inc->configs, inc->ports[k].listener, inc->ports[k].security_protocol, mechanisms))
+            view->unchecked = &inc->ports[k];
 }
 
 static void inspect_one(struct inspection *i, const struct hosted_broker *h)

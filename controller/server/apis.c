@@ -2,7 +2,6 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/server/dispatch.h"
-#include "controller/server/authenticator.h"
 
 #define TLS_HANDSHAKE 0x1603 /* its first two bytes */
 
@@ -146,15 +145,16 @@ void apis_handle(struct server *s, struct connection *c, const uint8_t *data, si
     struct call *call = call_new(s, c, &in);
     const struct api *api = call->api = find_api(call->header.key);
     size_t size = connection_oversized(c);
-    authenticator_identify(call);
+    const struct login *login = connection_login(c);
+    call->principal = login->principal || login->deadline_ms > 0 ? login->principal : ANONYMOUS;
+    call->is_unchecked = login->is_unchecked;
     if (size >> 16 == TLS_HANDSHAKE)
         refuse_tls(call);
     else if (size > 0)
-        unsupported_drop(call, EMSGSIZE, "a request may have at most %zu bytes", connection_limit(c));
+        unsupported_drop(call, EMSGSIZE, "a request may have at most %zu bytes",
+                call->principal ? MAX_REQUEST : MAX_LOGIN_REQUEST);
     else if (in.why)
         unsupported_drop(call, EPROTO, "cannot decode the header: %s", in.why);
-    else if (authenticator_refusal(call))
-        unsupported_drop(call, EACCES, "%s", authenticator_refusal(call));
     else if (!api)
         unsupported_drop(call, EOPNOTSUPP, "hosted brokers do not support this request");
     else if ((!call->header.request || call->header.version > api->max_version) && api->handle == handle_api_versions)
@@ -164,6 +164,8 @@ void apis_handle(struct server *s, struct connection *c, const uint8_t *data, si
                 api->max_version);
     else if (!read_body(call, api, &in))
         unsupported_drop(call, EPROTO, "cannot decode it: %s", in.why);
+    else if (!call->principal)
+        sasl_admit(call);
     else
         dispatch_begin(call);
 }

@@ -14,7 +14,8 @@ struct api {
 void apis_handle(struct server *s, struct connection *c, const uint8_t *data, size_t len);
 
 /* Each is given a call, and answers it now or later. */
-/* sasl.c */
+/* sasl.c; the first one dispatches a request that comes before the login, or closes the connection */
+void sasl_admit(struct call *call);
 void handle_sasl_handshake(struct call *call);
 void handle_sasl_authenticate(struct call *call);
 /* metadata.c */

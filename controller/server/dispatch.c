@@ -4,7 +4,7 @@
 #include "controller/server/apis.h"
 #include "controller/server/failures.h"
 #include "controller/server/gate.h"
-#include "controller/server/authenticator.h"
+#include "controller/server/login.h"
 #include "fs/base/clock.h"
 
 /* As in Kafka, a waiting request is carried out even if its client has left. Beyond this number it is dropped, because
@@ -51,7 +51,7 @@ static void respond(struct call *call)
     response_header_write(&call->header, out);
     enum kafka_error error = wire_encode(call->header.response, call->header.version, call->response, out);
     log_call(call, error == KERR_NONE ? RESULT_OK : kafka_error_name(error));
-    connection_answer(call->connection, authenticator_respond(call, error, out));
+    connection_answer(call->connection, login_respond(call, error, out));
     call_free(call);
 }
 

@@ -10,6 +10,7 @@
 #include <sys/eventfd.h>
 #include <sys/socket.h>
 #include <unistd.h>
+#include "fs/base/clock.h"
 
 #define MAX_CONNECTIONS 512
 #define READ_SIZE ((size_t)64 << 10)
@@ -20,7 +21,8 @@ struct listener {
     enum source_type type; /* first */
     int fd;                /* -1: closed; protected by network->lock */
     int32_t broker;
-    char *name, *protocol;
+    char *name;
+    const char *protocol; /* interned */
 };
 
 struct connection {
@@ -31,13 +33,12 @@ struct connection {
     struct listener *listener;
     char address[INET6_ADDRSTRLEN + 16], peer[INET6_ADDRSTRLEN + 16];
     int32_t peer_port;
-    struct authenticator *authenticator;
-    size_t oversized, max_request;
+    struct login login;
+    size_t oversized;
     GByteArray *in, *out;
     size_t sent;
     bool busy;     /* a request has been handed over */
     bool stepping; /* step() runs, and goes on after an answer */
-    bool ends_after_response;
     uint32_t awaited_events;
 };
 
@@ -51,7 +52,7 @@ struct network {
     enum source_type wake; /* the source of `event_fd` */
     int epoll_fd, event_fd;
     pthread_t thread;
-    bool runs;
+    bool runs, has_logins;
     GPtrArray *connections; /* open ones */
     guint alive;            /* those that somebody refers to */
     /* protected by `lock` */
@@ -75,7 +76,6 @@ static void listener_clear(void *p)
     if (l->fd >= 0)
         close(l->fd);
     g_free(l->name);
-    g_free(l->protocol);
 }
 
 static void listener_free(void *p)
@@ -95,14 +95,9 @@ const char *connection_listener(const struct connection *c)
     return c->listener->name;
 }
 
-const char *connection_protocol(const struct connection *c)
+struct login *connection_login(struct connection *c)
 {
-    return c->listener->protocol;
-}
-
-struct authenticator *connection_authenticator(const struct connection *c)
-{
-    return c->authenticator;
+    return &c->login;
 }
 
 const char *connection_address(const struct connection *c)
@@ -119,21 +114,6 @@ const char *connection_peer(const struct connection *c, int32_t *ret_port)
 size_t connection_oversized(const struct connection *c)
 {
     return c->oversized;
-}
-
-size_t connection_limit(const struct connection *c)
-{
-    return c->max_request;
-}
-
-void connection_set_limit(struct connection *c, size_t max_request)
-{
-    c->max_request = max_request;
-}
-
-void connection_end_after_response(struct connection *c)
-{
-    c->ends_after_response = true;
 }
 
 bool connection_is_open(const struct connection *c)
@@ -160,8 +140,8 @@ void connection_unref(struct connection *c)
     if (--c->refs > 0)
         return;
     c->network->alive--;
-    if (c->authenticator)
-        c->network->config.free_authenticator(c->authenticator);
+    g_free(c->login.transcript);
+    g_free(c->login.principal);
     g_byte_array_unref(c->in);
     g_byte_array_unref(c->out);
     listener_free(c->listener);
@@ -200,7 +180,7 @@ static bool handle_next(struct connection *c)
     if (c->fd < 0 || c->busy || c->out->len > 0 || c->in->len < 4)
         return false;
     size_t size = request_size(c->in);
-    if (size > c->max_request) {
+    if (size > (c->login.deadline_ms > 0 ? MAX_LOGIN_REQUEST : MAX_REQUEST)) {
         c->oversized = size;
         c->network->config.handle(c->network->config.ctx, c, c->in->data + 4, c->in->len - 4);
         close_connection(c);
@@ -227,7 +207,7 @@ static void send_out(struct connection *c)
             return;
         c->sent += (size_t)n;
     }
-    if (c->ends_after_response && c->sent > 0)
+    if (c->login.has_failed)
         close_connection(c);
     g_byte_array_set_size(c->out, 0);
     give_back(&c->out);
@@ -253,12 +233,6 @@ static void step(struct connection *c)
             c->awaited_events = ev.events;
     }
     connection_unref(c);
-}
-
-void connection_resume(struct connection *c)
-{
-    c->busy = false;
-    step(c);
 }
 
 void connection_answer(struct connection *c, GByteArray *answer)
@@ -323,7 +297,10 @@ static void on_listener(struct network *n, struct listener *l)
     int on = 1;
     setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
     struct connection *c = g_new0(struct connection, 1);
-    *c = (struct connection){.type = SOURCE_CONNECTION, .network = n, .refs = 1, .fd = fd, .max_request = MAX_REQUEST};
+    *c = (struct connection){.type = SOURCE_CONNECTION, .network = n, .refs = 1, .fd = fd};
+    c->login.protocol = l->protocol;
+    c->login.deadline_ms = strcmp(l->protocol, "PLAINTEXT") == 0 ? 0 : monotonic_ms() + LOGIN_STEP_MS;
+    n->has_logins |= c->login.deadline_ms > 0;
     c->listener = g_atomic_rc_box_acquire(l);
     c->in = g_byte_array_new();
     c->out = g_byte_array_new();
@@ -335,12 +312,8 @@ static void on_listener(struct network *n, struct listener *l)
     if (getsockname(fd, (struct sockaddr *)&at, &len) == 0)
         getnameinfo((struct sockaddr *)&at, len, c->address, sizeof c->address, NULL, 0, NI_NUMERICHOST);
     struct epoll_event ev = {.events = EPOLLIN, .data.ptr = c};
-    if (epoll_ctl(n->epoll_fd, EPOLL_CTL_ADD, fd, &ev) < 0) {
+    if (epoll_ctl(n->epoll_fd, EPOLL_CTL_ADD, fd, &ev) < 0)
         close_connection(c);
-        return;
-    }
-    c->authenticator = n->config.new_authenticator(n->config.ctx, c);
-    c->busy = c->authenticator != NULL;
 }
 
 /* ---- the thread ---- */
@@ -391,6 +364,20 @@ static void dispatch(struct network *n, const struct epoll_event *ev)
     }
 }
 
+/* Returns how long the thread may sleep, which is at most a second while a client logs in. */
+static int close_late_logins(struct network *n, int sleep_ms)
+{
+    guint i = n->has_logins ? n->connections->len : 0;
+    n->has_logins = false;
+    while (i-- > 0) {
+        struct connection *c = g_ptr_array_index(n->connections, i);
+        n->has_logins |= c->login.deadline_ms > 0;
+        if (c->login.deadline_ms > 0 && !c->busy && monotonic_ms() >= c->login.deadline_ms)
+            close_connection(c);
+    }
+    return n->has_logins && (sleep_ms < 0 || sleep_ms > 1000) ? 1000 : sleep_ms;
+}
+
 static void *run(void *arg)
 {
     struct network *n = arg;
@@ -400,7 +387,8 @@ static void *run(void *arg)
         run_posted(n);
         if (network_ended(n) && n->alive == 0)
             return NULL;
-        int count = epoll_wait(n->epoll_fd, events, G_N_ELEMENTS(events), n->config.tick(n->config.ctx));
+        int sleep_ms = close_late_logins(n, n->config.tick(n->config.ctx));
+        int count = epoll_wait(n->epoll_fd, events, G_N_ELEMENTS(events), sleep_ms);
         for (int i = 0; i < count; i++)
             dispatch(n, &events[i]);
     }
@@ -453,7 +441,7 @@ int network_listen(
         return fd;
     struct listener *l = g_atomic_rc_box_new0(struct listener);
     *l = (struct listener){.type = SOURCE_LISTENER, .fd = fd, .broker = broker, .name = g_strdup(name)};
-    l->protocol = g_strdup(protocol);
+    l->protocol = g_intern_string(protocol);
     struct epoll_event ev = {.events = EPOLLIN, .data.ptr = l};
     pthread_mutex_lock(&n->lock);
     g_ptr_array_add(n->listeners, l);

@@ -9,19 +9,27 @@
 #include <stdint.h>
 
 #define MAX_REQUEST ((size_t)8 << 20)
+#define MAX_LOGIN_REQUEST ((size_t)512 << 10) /* This is Kafka's default of sasl.server.max.receive.size. */
+#define LOGIN_STEP_MS 10000
 
 struct network;
 struct connection;
-struct authenticator;
+
+/* Who the client of a connection is. The network enforces the limits, and login.c and sasl.c do the rest. */
+struct login {
+    const char *protocol; /* of the listener */
+    int64_t deadline_ms;  /* The client must send its next request by then. It is 0 if no login is outstanding. */
+    bool has_failed;      /* The connection is closed when the response has been sent. */
+    bool is_unchecked;    /* The listener needs TLS or has no known mechanism, so it asks for no login. */
+    bool has_versions, has_raw_tokens; /* After version 0 of SaslHandshake, tokens come without a request. */
+    const char *offered[4], *mechanism;
+    char *transcript, *principal; /* SCRAM's first two messages, and the result of the login */
+};
 
 struct network_config {
     void *ctx;
     /* Returns whether to serve a connection that was just accepted. If not, it is closed unread. */
     bool (*admits)(void *ctx, int32_t broker, int fd);
-    /* Called for each new connection. If it returns an authenticator, no request is read until connection_resume(). */
-    struct authenticator *(*new_authenticator)(void *ctx, struct connection *c);
-    /* Called when a connection that has an authenticator is freed. */
-    void (*free_authenticator)(struct authenticator *authenticator);
     /* A whole request, without its length; valid during the call. Answered with connection_answer(), now or later.
      * With connection_oversized() it is only the beginning, and the connection is closed afterwards. */
     void (*handle)(void *ctx, struct connection *c, const uint8_t *data, size_t len);
@@ -52,22 +60,13 @@ void network_post(struct network *n, void (*fn)(void *arg), void *arg);
 /* ---- network thread ---- */
 int32_t connection_broker(const struct connection *c);
 const char *connection_listener(const struct connection *c);
-/* Returns the listener's security protocol, such as SASL_PLAINTEXT. */
-const char *connection_protocol(const struct connection *c);
-/* Returns NULL if the connection's listener is PLAINTEXT. */
-struct authenticator *connection_authenticator(const struct connection *c);
+struct login *connection_login(struct connection *c);
 /* The IP address at which the client has reached it. */
 const char *connection_address(const struct connection *c);
 /* The client's IP address and port. */
 const char *connection_peer(const struct connection *c, int32_t *ret_port);
-/* The size that the current request announces, if that is above the connection's limit; else 0. */
+/* The size that the current request announces, if that is above the limit; else 0. */
 size_t connection_oversized(const struct connection *c);
-/* The limit is MAX_REQUEST at first. */
-size_t connection_limit(const struct connection *c);
-void connection_set_limit(struct connection *c, size_t max_request);
-void connection_resume(struct connection *c);
-/* The connection is closed when its next response has been sent. */
-void connection_end_after_response(struct connection *c);
 bool connection_is_open(const struct connection *c);
 /* Returns whether its listener is still open, even if the client has gone. */
 bool connection_is_served(const struct connection *c);

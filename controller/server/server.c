@@ -5,7 +5,7 @@
 #include "controller/server/apis.h"
 #include "controller/server/authorizer.h"
 #include "controller/server/dispatch.h"
-#include "controller/server/authenticator.h"
+#include "controller/server/login.h"
 #include "controller/server/server_core.h"
 #include "controller/server/waiting.h"
 
@@ -16,20 +16,14 @@ static bool admits(void *ctx, int32_t broker, int fd)
 
 static void handle(void *ctx, struct connection *c, const uint8_t *data, size_t len)
 {
-    g_autoptr(GByteArray) request = authenticator_wrap_token(c, data, len);
+    g_autoptr(GByteArray) request = login_wrap_token(c, data, len);
     apis_handle(ctx, c, request ? request->data : data, request ? request->len : len);
-}
-
-/* A time of -1 means never. */
-static int sooner(int a_ms, int b_ms)
-{
-    return a_ms < 0 || (b_ms >= 0 && b_ms < a_ms) ? b_ms : a_ms;
 }
 
 static int tick(void *ctx)
 {
     int stalled = dispatch_tick(ctx), waiting = waiting_tick(ctx);
-    return sooner(sooner(stalled, waiting), authenticator_tick(ctx));
+    return stalled < 0 || (waiting >= 0 && waiting < stalled) ? waiting : stalled;
 }
 
 static void look(void *arg)
@@ -72,15 +66,9 @@ struct server *server_new(const struct server_config *config)
     s->addresses = g_hash_table_new_full(g_direct_hash, g_direct_equal, NULL, addresses_free);
     s->waiting = g_ptr_array_new();
     s->stalled = g_ptr_array_new();
-    s->logins = g_ptr_array_new();
     s->authorizer = authorizer_new(config->mirror);
     faults_observe(config->faults, faults_changed, s);
-    s->network = network_new(&(struct network_config){.ctx = s,
-            .admits = admits,
-            .new_authenticator = authenticator_new,
-            .free_authenticator = authenticator_free,
-            .handle = handle,
-            .tick = tick});
+    s->network = network_new(&(struct network_config){.ctx = s, .admits = admits, .handle = handle, .tick = tick});
     return s;
 }
 
@@ -112,7 +100,6 @@ void server_free(struct server *s)
     network_free(s->network);
     g_ptr_array_unref(s->waiting);
     g_ptr_array_unref(s->stalled);
-    g_ptr_array_unref(s->logins);
     authorizer_free(s->authorizer);
     g_hash_table_unref(s->addresses);
     pthread_mutex_destroy(&s->lock);

@@ -7,7 +7,6 @@
  *   network.c   sockets, and requests as bytes
  *   addresses.c where the brokers listen, and the ports that are kept for them
  *   admission.c which local users may connect
- *   authenticator.c  what a connection may send before it has logged in
  *   call.c      a request with its answer
  *   apis.c      which requests there are
  *   dispatch.c  faults that delay or drop a request, and the log of requests

@@ -18,8 +18,6 @@ struct server {
     int64_t next_refusal_report_ms; /* This keeps refused connections from flooding `.state/errors`. */
     GPtrArray *waiting;             /* struct call: see waiting.c */
     GPtrArray *stalled;             /* struct call: those that a fault delays or holds, oldest first */
-    GPtrArray *logins;              /* struct authenticator: those that have not ended yet */
-    int64_t next_late_login_report_ms;
     atomic_uint n_waiting;
     atomic_bool told; /* to look at them again */
     pthread_mutex_t lock;

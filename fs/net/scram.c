@@ -14,22 +14,18 @@
  */
 #define HEADER "n,,"
 #define HEADER_BASE64 "biws"
+#define MIN_ITERATIONS 4096 /* A server refuses a credential with fewer. */
 
 struct scram {
     const EVP_MD *hash;
     char *password, *nonce;
-    char *first;     /* The client's first message, without its header. A server appends its challenge. */
+    char *first;     /* the first message, without HEADER */
     char *signature; /* what the server must send last; NULL before its first message */
 };
 
 bool scram_is_mechanism(const char *mechanism)
 {
     return strcmp(mechanism, "SCRAM-SHA-256") == 0 || strcmp(mechanism, "SCRAM-SHA-512") == 0;
-}
-
-static const EVP_MD *hash_of(const char *mechanism)
-{
-    return g_str_has_suffix(mechanism, "256") ? EVP_sha256() : EVP_sha512();
 }
 
 struct scram *scram_begin(const char *mechanism, const char *user, const char *password, bool delegation_token,
@@ -43,7 +39,7 @@ struct scram *scram_begin(const char *mechanism, const char *user, const char *p
             g_string_append_c(first, *c);
     g_string_append_printf(first, ",r=%s%s", nonce, delegation_token ? ",tokenauth=true" : "");
     struct scram *s = g_new(struct scram, 1);
-    *s = (struct scram){.hash = hash_of(mechanism),
+    *s = (struct scram){.hash = g_str_has_suffix(mechanism, "256") ? EVP_sha256() : EVP_sha512(),
             .password = g_strdup(password),
             .nonce = g_strdup(nonce),
             .first = g_string_free(first, FALSE)};
@@ -122,82 +118,6 @@ int scram_next(struct scram *s, const char *message, char **ret_message, char **
     return 0;
 }
 
-/* ---- the server ---- */
-
-/* Returns NULL if the name is empty, or has an `=` that begins neither =2C nor =3D. */
-static char *unescape_name(const char *name)
-{
-    g_autoptr(GString) out = g_string_new(NULL);
-    for (const char *c = name; *c; c += *c == '=' ? 3 : 1) {
-        if (*c == '=' && !g_str_has_prefix(c, "=2C") && !g_str_has_prefix(c, "=3D"))
-            return NULL;
-        g_string_append_c(out, *c == '=' && c[1] == '2' ? ',' : *c);
-    }
-    return *name ? g_strdup(out->str) : NULL;
-}
-
-struct scram *scram_accept(const char *mechanism, const char *message, char **ret_user, char **ret_acts_as)
-{
-    if (!g_str_has_prefix(message, "n,"))
-        return NULL;
-    const char *at = message + strlen("n,");
-    g_autofree char *acts_as = take_field(&at, 'a');
-    if (!acts_as && *at++ != ',')
-        return NULL;
-    const char *first = at;
-    g_autofree char *name = take_field(&at, 'n'), *nonce = take_field(&at, 'r');
-    g_autofree char *user = name ? unescape_name(name) : NULL;
-    if (!user || !nonce || !*nonce || strstr(at, "tokenauth=true"))
-        return NULL;
-    *ret_user = g_steal_pointer(&user);
-    *ret_acts_as = g_steal_pointer(&acts_as);
-    struct scram s = {.hash = hash_of(mechanism), .nonce = g_steal_pointer(&nonce), .first = g_strdup(first)};
-    return g_memdup2(&s, sizeof s);
-}
-
-char *scram_challenge(struct scram *s, const char *salt, int iterations)
-{
-    guchar bytes[18];
-    if (RAND_bytes(bytes, sizeof bytes) != 1)
-        return NULL;
-    g_autofree char *own = g_base64_encode(bytes, sizeof bytes), *nonce = s->nonce, *first = s->first;
-    s->nonce = g_strconcat(nonce, own, NULL);
-    char *challenge = g_strdup_printf("r=%s,s=%s,i=%d", s->nonce, salt, iterations);
-    s->first = g_strjoin(",", first, challenge, NULL);
-    return challenge;
-}
-
-/* Returns NULL unless the text holds exactly one digest. */
-static guchar *decode_digest(const struct scram *s, const char *base64)
-{
-    gsize len;
-    g_autofree guchar *bytes = g_base64_decode(base64, &len);
-    return len == (gsize)EVP_MD_get_size(s->hash) ? g_steal_pointer(&bytes) : NULL;
-}
-
-char *scram_verify(const struct scram *s, const char *message, const char *stored_key, const char *server_key)
-{
-    const char *at = message, *end = g_strrstr(message, ",p=");
-    g_autofree char *binding = take_field(&at, 'c'), *nonce = take_field(&at, 'r');
-    /* Before version 2.6.1, librdkafka repeats its own nonce in front. Kafka accepts that too. */
-    if (!end || !binding || !nonce || !g_str_has_suffix(nonce, s->nonce))
-        return NULL;
-    g_autofree char *transcript = g_strdup_printf("%s,%.*s", s->first, (int)(end - message), message);
-    g_autofree guchar *proof = decode_digest(s, end + strlen(",p=")), *stored = decode_digest(s, stored_key),
-                      *server = decode_digest(s, server_key);
-    guchar client_key[EVP_MAX_MD_SIZE], digest[EVP_MAX_MD_SIZE];
-    gsize size = (gsize)EVP_MD_get_size(s->hash);
-    if (!proof || !stored || !server || !sign(s, stored, transcript, client_key))
-        return NULL;
-    for (gsize i = 0; i < size; i++)
-        client_key[i] ^= proof[i];
-    if (!EVP_Digest(client_key, size, digest, NULL, s->hash, NULL) || CRYPTO_memcmp(digest, stored, size) != 0 ||
-            !sign(s, server, transcript, digest))
-        return NULL;
-    g_autofree char *signature = g_base64_encode(digest, size);
-    return g_strconcat("v=", signature, NULL);
-}
-
 void scram_free(struct scram *s)
 {
     if (!s)
@@ -207,4 +127,60 @@ void scram_free(struct scram *s)
     g_free(s->first);
     g_free(s->signature);
     g_free(s);
+}
+
+char *scram_user(const char *first, char **ret_acts_as)
+{
+    const char *at = g_str_has_prefix(first, "n,") ? first + strlen("n,") : "";
+    *ret_acts_as = take_field(&at, 'a');
+    if (!*ret_acts_as && *at++ != ',')
+        return NULL;
+    g_autofree char *name = take_field(&at, 'n'), *nonce = take_field(&at, 'r');
+    if (!name || !*name || !nonce || !*nonce || strstr(at, "tokenauth=true"))
+        return NULL;
+    for (const char *c = name; (c = strchr(c, '=')); c++)
+        if (!g_str_has_prefix(c, "=2C") && !g_str_has_prefix(c, "=3D"))
+            return NULL;
+    GString *user = g_string_new(name);
+    g_string_replace(user, "=2C", ",", 0);
+    g_string_replace(user, "=3D", "=", 0);
+    return g_string_free(user, FALSE);
+}
+
+char *scram_challenge(GHashTable *credential, const char *first, char **ret_transcript)
+{
+    guchar bytes[18];
+    int iterations = (int)g_ascii_strtoll(g_hash_table_lookup(credential, "iterations"), NULL, 10);
+    if (iterations < MIN_ITERATIONS || RAND_bytes(bytes, sizeof bytes) != 1)
+        return NULL;
+    const char *at = strstr(first, ",r=") + 1, *salt = g_hash_table_lookup(credential, "salt");
+    g_autofree char *theirs = take_field(&at, 'r'), *own = g_base64_encode(bytes, sizeof bytes);
+    char *challenge = g_strdup_printf("r=%s%s,s=%s,i=%d", theirs, own, salt, iterations);
+    *ret_transcript = g_strjoin(",", first, challenge, NULL);
+    return challenge;
+}
+
+char *scram_verify(GHashTable *credential, const char *mechanism, const char *transcript, const char *last)
+{
+    const struct scram s = {.hash = g_str_has_suffix(mechanism, "256") ? EVP_sha256() : EVP_sha512()};
+    const char *at = last, *end = g_strrstr(last, ",p="), *challenge = g_strrstr(transcript, ",r=") + 1;
+    g_autofree char *binding = take_field(&at, 'c'), *nonce = take_field(&at, 'r'), *sent = take_field(&challenge, 'r');
+    /* Older versions of librdkafka repeat their own nonce in front. Kafka accepts that too. */
+    if (!end || !binding || !nonce || !g_str_has_suffix(nonce, sent))
+        return NULL;
+    g_autofree char *all = g_strdup_printf("%s,%.*s", strstr(transcript, ",n=") + 1, (int)(end - last), last);
+    gsize size = (gsize)EVP_MD_get_size(s.hash), proof_len, stored_len, server_len;
+    g_autofree guchar *proof = g_base64_decode(end + strlen(",p="), &proof_len),
+                      *stored_key = g_base64_decode(g_hash_table_lookup(credential, "stored_key"), &stored_len),
+                      *server_key = g_base64_decode(g_hash_table_lookup(credential, "server_key"), &server_len);
+    guchar client_key[EVP_MAX_MD_SIZE], digest[EVP_MAX_MD_SIZE];
+    if (proof_len != size || stored_len != size || server_len != size || !sign(&s, stored_key, all, client_key))
+        return NULL;
+    for (gsize i = 0; i < size; i++)
+        client_key[i] ^= proof[i];
+    if (!EVP_Digest(client_key, size, digest, NULL, s.hash, NULL) || CRYPTO_memcmp(digest, stored_key, size) != 0 ||
+            !sign(&s, server_key, all, digest))
+        return NULL;
+    g_autofree char *signature = g_base64_encode(digest, size);
+    return g_strconcat("v=", signature, NULL);
 }

@@ -28,6 +28,7 @@ notify() { put_line "$M/config/changes/config_change_" "{\"version\":2,\"entity_
     grep ' 1 tester - SaslAuthenticate SASL_AUTHENTICATION_FAILED' "$M/.state/requests"
     grep ' 1 tester - Metadata dropped' "$M/.state/requests"
     grep ' 1 tester User:bob Metadata ok' "$M/.state/requests"
+    grep -F 'a request may have at most 524288 bytes' "$M/.state/errors"
     run -1 grep -E '(plain|scram|wrong)-secre|xxxx' "$M"/.state/{requests,errors,events,status} "$W/daemon.log"
 }
 
@@ -153,29 +154,28 @@ for name in "jörg", "a=2C,b", "a b+c", "a@b/c", "<default>":
 }
 
 # bats test_tags=slow
-@test "connections that do not log in are closed, so they cannot keep the others out" {
-    configure 1 connections.max.idle.ms=1000 sasl.server.max.receive.size=100
+@test "connections that do not log in are closed, but not one that has logged in, or that a fault holds" {
     start_kafkafs -o notify
-    begin_command
-    talk 'c.login("PLAIN", "app", "plain-secret")
-d.handshake("PLAIN").socket.sendall(b"\0\0")
-for idle in [d] + [Client(port).versions() for _ in range(510)]:
-    assert idle.socket.recv(1) == b""
-c.metadata()
-assert outcome(port, lambda c: c.login("PLAIN", "app", "x" * 100)) == "closed"'
+    echo 'SaslHandshake hold client=held' >"$M/.state/faults"
+    talk "import concurrent.futures, pathlib
+c.login('PLAIN', 'app', 'plain-secret')
+d.client_id = 'held'
+held = concurrent.futures.ThreadPoolExecutor().submit(d.login, 'PLAIN', 'app', 'plain-secret')
+idle = [Client(port).versions() for _ in range(509)]
+idle[0].handshake('PLAIN').socket.sendall(bytes(2))
+idle.append(Client(port))
+assert outcome(port, lambda c: c.login('PLAIN', 'app', 'plain-secret')) == 'closed'  # All 512 slots are taken.
+assert all(client.socket.recv(1) == b'' for client in idle)
+pathlib.Path('$M/.state/faults').write_text('none')
+held.result().metadata()
+c.metadata()"
     admitted PLAIN app plain-secret
-    is "$(reasons | grep -c 'has not gone on with its login for 1000 ms')" 1
-    reason 'a request may have at most 100 bytes'
 }
 
-# bats test_tags=slow
-@test "a login takes faults, whose waits do not count for its time limit" {
-    configure 1 connections.max.idle.ms=1000
+@test "an injected error fails a login with the right password" {
     start_kafkafs -o notify
-    echo 'SaslAuthenticate delay=1200ms count=1' >"$M/.state/faults"
-    admitted PLAIN app plain-secret
     for applied in '' applied; do
-        echo "SaslAuthenticate error=SASL_AUTHENTICATION_FAILED $applied client=tester" >"$M/.state/faults"
+        echo "SaslAuthenticate error=SASL_AUTHENTICATION_FAILED $applied" >"$M/.state/faults"
         [[ $(login PLAIN app plain-secret) = '58 '*'; closed' ]]
         talk 'assert outcome(port, lambda c: c.handshake("PLAIN", 0).plain()) == "closed"'
     done

@@ -111,6 +111,7 @@ CASES = {
     "SCRAM, only the client's nonce": lambda c: c.handshake(SCRAM).scram(nonce='abc'),
     'SCRAM, a proof of zeros': lambda c: c.handshake(SCRAM).scram(proof='A' * 86 + '=='),
     'SCRAM, a malformed message': lambda c: c.handshake(SCRAM).token('n,,n=app'),
+    'SCRAM, an unescaped name': lambda c: c.handshake(SCRAM).token('n,,n=CN=a b=2CO=c,r=abc'),
     'raw SCRAM': lambda c: c.handshake(SCRAM, 0).scram(),
     'raw SCRAM, a wrong password': lambda c: c.handshake(SCRAM, 0).scram(password='wrong-secret'),
 
