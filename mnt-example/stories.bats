@@ -74,7 +74,8 @@ retire_unused_topics() {
     table=$(cat .state/tables/topics) || return
     while read -r topic _ _ last_write _; do
         if is_unused "$topic" "$last_write"; then
-            mkdir "admin/delete_topics/$topic" || return
+            # A deletion whose response is lost fails, although it may have happened.
+            mkdir "admin/delete_topics/$topic" || { cat .state/settled && [ ! -e "brokers/topics/$topic" ]; } || return
         fi
     done <<<"$table"
 }
@@ -84,6 +85,12 @@ retire() {
     XDG_STATE_HOME=$BATS_TEST_TMPDIR kafkafs -o write --run "kafka://$KAFKAFS_BOOTSTRAP" -- \
         bash -c "$(declare -f is_unused retire_unused_topics); retire_unused_topics"
     topics=$(ls brokers/topics)
+}
+
+# retire_as USER: runs it with a login from kafkafs_start --user.
+retire_as() {
+    XDG_STATE_HOME=$BATS_TEST_TMPDIR kafkafs --command-config="$KAFKAFS_LOGINS/$1.properties" -o write --run kafka:// -- \
+        bash -c "$(declare -f is_unused retire_unused_topics); retire_unused_topics"
 }
 
 # written AGE: gives orders two partitions with 500 messages each.
@@ -138,4 +145,28 @@ written() {
     written 'last year'
     retire
     [ "$topics" = '' ]
+}
+
+@test "it survives a lost response to its deletion" {
+    written 'last year'
+    echo 'DeleteTopics drop applied count=1' >>.state/faults
+    retire
+    [ "$topics" = '' ]
+    grep 'hits 1' .state/faults
+}
+
+@test "it deletes nothing while its user may not see the groups" {
+    kafkafs_start --user=cleaner
+    cd "$KAFKAFS_MOUNT"
+    written 'last year'
+    mkdir -p kafka-acl/{Topic,Group,Cluster}
+    echo 'Allow All * User:cleaner' >>kafka-acl/Topic/orders
+    run retire_as cleaner
+    grep 'User:cleaner .* denied=Describe:' .state/requests
+    [ -d brokers/topics/orders ]
+
+    echo 'Allow Describe * User:cleaner' >>kafka-acl/Cluster/kafka-cluster
+    echo 'Allow Describe * User:cleaner' >>'kafka-acl/Group/*'
+    retire_as cleaner
+    [ ! -e brokers/topics/orders ]
 }

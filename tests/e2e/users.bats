@@ -30,6 +30,7 @@ setup() {
     refused "$EACCES" nobody rm "$M/controller"
     refused "$EACCES" nobody rm "$M/brokers/ids/2"
     refused "$EACCES" nobody sh -c "echo stopped >'$M/.state/brokers/2/state'"
+    refused "$EACCES" nobody sh -c "echo '* drop' >>'$M/.state/faults'"
     refused "$EACCES" nobody sh -c "echo x >'$M/config/topics/t'"
     mkdir "$M/config/users/u"
     put_line "$M/config/users/u/.data" '{"version":1,"config":{"SCRAM-SHA-256":"salt=c2VjcmV0,stored_key=eA==,server_key=eQ==,iterations=4096"}}'
