@@ -112,9 +112,6 @@ static char *make_properties(struct clone *c, const struct clone_broker *b, int 
     append_log_dirs(c, out, b->id, file);
     if (b->rack)
         append_pair(out, "broker.rack", b->rack);
-    /* A clone has no passwords, so an authorizer would lock every client out. */
-    if (!file || !broker_config_value(file, "super.users"))
-        g_string_append(out, "super.users=User:ANONYMOUS\n");
     if (file)
         append_settings(c, out, file);
     else if (c->assumes_tiering)

@@ -195,9 +195,14 @@ static int index_stopped(const cJSON *stopped, int32_t id)
     return -1;
 }
 
+bool known_brokers_is_clone(const struct known_brokers *k)
+{
+    return k && cJSON_HasObjectItem(k->doc, STOPPED);
+}
+
 bool known_brokers_is_new_clone(const struct known_brokers *k)
 {
-    return cJSON_HasObjectItem(k->doc, STOPPED) && !cJSON_GetObjectItemCaseSensitive(k->doc, LOG_DIRS)->child;
+    return known_brokers_is_clone(k) && !cJSON_GetObjectItemCaseSensitive(k->doc, LOG_DIRS)->child;
 }
 
 bool known_brokers_is_stopped(const struct known_brokers *k, int32_t id)

@@ -36,6 +36,8 @@ bool known_brokers_is_unsaved(const struct known_brokers *k);
 /* Writes the first such file of a new cluster directory: `metadata` is where its store is now, `dir` where the
  * directory will be, `stopped` has the brokers (int32_t) that no mount starts. 0, or -errno with one line. */
 int known_brokers_make(const char *metadata, const char *dir, const GArray *stopped, char **ret_why);
+/* Returns whether --clone has made the directory. Accepts NULL. */
+bool known_brokers_is_clone(const struct known_brokers *k);
 /* Is this a clone whose brokers have never started? */
 bool known_brokers_is_new_clone(const struct known_brokers *k);
 bool known_brokers_is_stopped(const struct known_brokers *k, int32_t id);

@@ -52,6 +52,7 @@ static void host_brokers(struct cluster *c, const struct cluster_config *config,
             .warn = config->warn,
             .refusal = refuse_clients(config),
             .autocreate = config->autocreate,
+            .is_clone = known_brokers_is_clone(known),
     });
     c->engine = engine_new(&(struct engine_config){
             .store = config->store,

@@ -31,7 +31,8 @@ static char *setting(const struct call *call, const char *key)
 static bool is_super_user(const struct call *call)
 {
     g_autofree char *list = setting(call, "super.users");
-    g_auto(GStrv) users = g_strsplit(list ? list : "", ";", -1);
+    /* A clone has the original's authorizer, but neither its passwords nor its super users. */
+    g_auto(GStrv) users = g_strsplit(list ? list : call->server->config.is_clone ? ANONYMOUS : "", ";", -1);
     for (char **user = users; *user; user++)
         if (strcmp(g_strstrip(*user), call->principal) == 0)
             return true;

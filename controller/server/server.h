@@ -37,6 +37,7 @@ struct server_config {
     void (*warn)(const char *what); /* also told when a listener does not get its port; may be NULL */
     const char *refusal;            /* why clients may change nothing, static; NULL: they may */
     bool autocreate;                /* auto_creation.h */
+    bool is_clone;
 };
 
 /* Returns a struct served_request for each request that hosted brokers serve. */

@@ -93,6 +93,9 @@ assert outcome(b, "CreateAcls", 3, Creations=[acl]) == [0]'
     "$KAFKAFS" --clone "$C" "$W/clone"
     C=$W/clone
     use_free_ports "$C"
+    echo super.users=User:root >>"$C/server-3.properties"
     start_kafkafs
-    is "$(listed 1),$(listed 2)" 'mine other,'
+    is "$(listed 1),$(listed 2),$(listed 3)" 'mine other,mine other,' # The original's super users are left out.
+    remount_with
+    is "$(listed 2),$(listed 3)" 'mine other,'
 }
