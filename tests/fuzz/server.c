@@ -1,4 +1,6 @@
-/* The stream that a broker's client sends, at a whole cluster in memory: whatever comes, the next client is served. */
+/* The stream that a broker's client sends, at a whole cluster in memory: whatever comes, the next client is served.
+ * Broker 1 gets it on a PLAINTEXT listener. If it begins with SaslHandshake, broker 2 gets it, which requires a login.
+ */
 #include <arpa/inet.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -6,21 +8,26 @@
 #include "tests/fixture/memory_cluster.h"
 #include "tests/fuzz/fuzz.h"
 
-static struct sockaddr_in start(void)
+static struct memory_cluster *start(void)
 {
     struct memory_cluster *c = memory_cluster_new(1);
+    g_autofree char *file = g_build_filename(c->dir, "server-2.properties", NULL);
+    FUZZ_CHECK(g_file_set_contents(file,
+            "broker.id=2\nlog.dirs=2\nlisteners=SASL_PLAINTEXT://:0\nsecurity.inter.broker.protocol=SASL_PLAINTEXT\n"
+            "sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256\nsasl.jaas.config=M required user_a=b;\n",
+            -1, NULL));
     FUZZ_CHECK(cluster_start(c->cluster) == 0);
-    struct sockaddr_in at = {.sin_family = AF_INET, .sin_port = htons((uint16_t)memory_cluster_port(c, 1))};
-    at.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    return at;
+    return c;
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *input, size_t size)
 {
-    static struct sockaddr_in at;
+    static struct memory_cluster *cluster;
     char answer[4096];
-    if (at.sin_port == 0)
-        at = start();
+    if (!cluster)
+        cluster = start();
+    struct sockaddr_in at = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+    at.sin_port = htons((uint16_t)memory_cluster_port(cluster, size > 5 && input[5] == 17 ? 2 : 1));
     /* Each connection comes from another address, since a port that was used rests for a minute. */
     static uint32_t clients;
     const struct sockaddr_in from = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(0x7F010001 + clients++ % 60000)};
