@@ -14,6 +14,7 @@
 
 #define MAX_CONNECTIONS 512
 #define READ_SIZE ((size_t)64 << 10)
+#define USUAL_SIZE 4096
 
 enum source_type { SOURCE_WAKE, SOURCE_LISTENER, SOURCE_CONNECTION };
 
@@ -37,8 +38,9 @@ struct connection {
     size_t oversized;
     GByteArray *in, *out;
     size_t sent;
-    bool busy;     /* a request has been handed over */
-    bool stepping; /* step() runs, and goes on after an answer */
+    bool busy;       /* a request has been handed over */
+    bool stepping;   /* step() runs, and goes on after an answer */
+    bool has_unread; /* More has arrived while it is busy. Most clients wait, so the awaited events rarely change. */
     uint32_t awaited_events;
 };
 
@@ -165,10 +167,11 @@ static size_t request_size(const GByteArray *in)
     return ntohl(size);
 }
 
-/* A buffer that is empty keeps no more memory than a usual request needs. */
-static void give_back(GByteArray **buffer)
+/* Removes the first bytes. A buffer that is then empty keeps no more memory than a usual request needs. */
+static void take_off(GByteArray **buffer, size_t n)
 {
-    if ((*buffer)->len > 0)
+    g_byte_array_remove_range(*buffer, 0, (guint)n);
+    if ((*buffer)->len > 0 || n < USUAL_SIZE)
         return;
     g_byte_array_unref(*buffer);
     *buffer = g_byte_array_new();
@@ -190,8 +193,7 @@ static bool handle_next(struct connection *c)
         return false;
     c->busy = true;
     c->network->config.handle(c->network->config.ctx, c, c->in->data + 4, size);
-    g_byte_array_remove_range(c->in, 0, (guint)size + 4);
-    give_back(&c->in);
+    take_off(&c->in, size + 4);
     return true;
 }
 
@@ -209,8 +211,7 @@ static void send_out(struct connection *c)
     }
     if (c->login.has_failed)
         close_connection(c);
-    g_byte_array_set_size(c->out, 0);
-    give_back(&c->out);
+    take_off(&c->out, c->out->len);
     c->sent = 0;
 }
 
@@ -228,7 +229,7 @@ static void step(struct connection *c)
     if (c->fd >= 0) {
         /* While a request is in work nothing is read, but it is noticed if the client goes away. */
         struct epoll_event ev = {.data.ptr = c};
-        ev.events = c->out->len > 0 ? EPOLLOUT : c->busy ? EPOLLRDHUP : EPOLLIN;
+        ev.events = c->out->len > 0 ? EPOLLOUT : c->has_unread ? EPOLLRDHUP : EPOLLIN;
         if (ev.events != c->awaited_events && epoll_ctl(c->network->epoll_fd, EPOLL_CTL_MOD, c->fd, &ev) == 0)
             c->awaited_events = ev.events;
     }
@@ -237,7 +238,7 @@ static void step(struct connection *c)
 
 void connection_answer(struct connection *c, GByteArray *answer)
 {
-    c->busy = false;
+    c->busy = c->has_unread = false;
     if (!answer) {
         close_connection(c);
         return;
@@ -253,10 +254,9 @@ void connection_answer(struct connection *c, GByteArray *answer)
 
 static void read_in(struct connection *c)
 {
-    guint old = c->in->len;
-    g_byte_array_set_size(c->in, old + READ_SIZE);
-    ssize_t n = recv(c->fd, c->in->data + old, READ_SIZE, 0);
-    g_byte_array_set_size(c->in, old + (guint)MAX(n, 0));
+    uint8_t data[READ_SIZE];
+    ssize_t n = recv(c->fd, data, sizeof data, 0);
+    g_byte_array_append(c->in, data, (guint)MAX(n, 0));
     if (n == 0 || (n < 0 && errno != EAGAIN && errno != EINTR))
         close_connection(c);
 }
@@ -266,6 +266,8 @@ static void on_connection(struct connection *c, uint32_t events)
     connection_ref(c);
     if (events & (EPOLLERR | EPOLLHUP | EPOLLRDHUP))
         close_connection(c);
+    else if ((events & EPOLLIN) && c->busy)
+        c->has_unread = true;
     else if (events & EPOLLIN)
         read_in(c);
     step(c);
