@@ -196,7 +196,8 @@ needs_overlay() {
         done
         false'
     [[ $output == *'deletion-stuck first '*'deletion-stuck second '* ]]
-    is "$(sed -n 's,^# --- .*/\.state/,,p' <<<"$output" | xargs)" 'tables/problems tables/problems' headings
+    # Whether a request of the controller fails depends on which broker was the leader.
+    is "$(sed -n 's,^# --- .*/\.state/,,p' <<<"$output" | grep -vx requests | xargs)" 'tables/problems tables/problems' headings
 }
 
 @test "kafkafs_stop names a file that it cannot read, and fails neither for a problem nor for that table" {
