@@ -115,6 +115,29 @@ static void a_disk_refuses(void **state)
     expect_gone(w, "a");
 }
 
+static void each_topic_of_a_request_has_its_own_reason(void **state)
+{
+    g_autoptr(world) w = world_with("a", "{\"0\":[2]}");
+    world_topic(w, "b", "{\"0\":[2]}");
+    g_hash_table_add(w->broker[2].undeletable, g_strdup("a-0"));
+    g_hash_table_add(w->broker[2].undeletable, g_strdup("b-0"));
+    world_hold(w);
+    world_mark(w, "a");
+    world_mark(w, "b");
+    world_settle(w);
+    expect_said(w->event_log, "topic a deletion ineligible: broker 2 could not delete a-0");
+    expect_said(w->event_log, "topic b deletion ineligible: broker 2 could not delete b-0");
+}
+
+static void a_fault_is_removed_before_its_response_arrives(void **state)
+{
+    g_autoptr(world) w = world_with("a", "{\"0\":[1,2]}");
+    w->broker[2].meets_fault = true;
+    world_mark(w, "a");
+    expect_said(w->event_log, "broker 2 could not delete a-0 because of the fault");
+    expect_gone(w, "a");
+}
+
 static void partitions_added_to_a_deleted_topic(void **state)
 {
     g_autoptr(world) w = world_with("a", "{\"0\":[1,3]}");
@@ -408,6 +431,8 @@ int main(void)
             cmocka_unit_test(delete_half_gone),
             cmocka_unit_test(delete_and_make_again),
             cmocka_unit_test(a_disk_refuses),
+            cmocka_unit_test(each_topic_of_a_request_has_its_own_reason),
+            cmocka_unit_test(a_fault_is_removed_before_its_response_arrives),
             cmocka_unit_test(partitions_added_to_a_deleted_topic),
             cmocka_unit_test(mark_taken_back),
             cmocka_unit_test(a_mark_without_a_topic_taken_back),

@@ -35,6 +35,7 @@ struct scripted_broker {
     GHashTable *metadata;         /* "t-0" -> leader (GINT_TO_POINTER) */
     GHashTable *broken;           /* set of "t-0": its log dir has failed */
     GHashTable *undeletable;      /* set of "t-0": StopReplica(delete) fails */
+    bool meets_fault;             /* Its next deletion meets a line of `.state/faults`, which is removed at once. */
     bool silent;                  /* gets requests and does not answer */
     int64_t timer_ms;             /* of the candidate's, -1 not armed */
 };

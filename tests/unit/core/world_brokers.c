@@ -97,7 +97,14 @@ void broker_handle(struct world *w, struct sent *sent)
         }
     }
     for (guint i = 0; i < r->stop_states->len; i++) {
-        enum kafka_error e = stop_replica(b, &g_array_index(r->stop_states, struct stop_replica_state, i));
+        const struct stop_replica_state *s = &g_array_index(r->stop_states, struct stop_replica_state, i);
+        bool fails = b->meets_fault && s->delete_partition;
+        if (fails) {
+            b->meets_fault = false;
+            response->faults = g_hash_table_new(g_str_hash, g_str_equal);
+            g_hash_table_insert(response->faults, s->topic->name, (char *)"StopReplica error=KAFKA_STORAGE_ERROR");
+        }
+        enum kafka_error e = fails ? KERR_KAFKA_STORAGE_ERROR : stop_replica(b, s);
         g_array_append_val(response->partition_errors, e);
     }
     struct queued *q = g_new(struct queued, 1);

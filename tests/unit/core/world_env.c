@@ -202,6 +202,11 @@ void candidate_post(struct scripted_broker *b, struct controller_event *event)
     g_queue_push_tail(&b->world->events, q);
 }
 
+static bool env_has_fault(void *ctx, const char *line)
+{
+    return false;
+}
+
 static char *env_broker_fault(void *ctx, int32_t broker_id)
 {
     return NULL;
@@ -218,6 +223,7 @@ void candidate_start(struct scripted_broker *b)
             .send = env_send,
             .respond = env_respond,
             .broker_fault = env_broker_fault,
+            .has_fault = env_has_fault,
             .unclean_default = env_unclean_default,
             .full_logs = b->world->full_logs,
             .now_ms = env_now_ms,
