@@ -20,7 +20,6 @@ void handle_sasl_handshake(struct call *call);
 void handle_sasl_authenticate(struct call *call);
 /* metadata.c */
 void handle_metadata(struct call *call);
-bool metadata_wants_all(const struct call *call);
 void handle_describe_cluster(struct call *call);
 /* describe_configs.c, alter_configs.c */
 void handle_describe_configs(struct call *call);

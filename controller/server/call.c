@@ -34,12 +34,6 @@ struct call *call_new(struct server *s, struct connection *c, struct wire_reader
     return call;
 }
 
-void call_part_done(struct call *call)
-{
-    if (--call->pending == 0)
-        call_answer(call);
-}
-
 const char *call_text(const struct call *call, const char *text)
 {
     return text ? arena_text(call->memory, text, strlen(text)) : NULL;

@@ -10,6 +10,7 @@
 /* As in Kafka, a waiting request is carried out even if its client has left. Beyond this number it is dropped, because
  * a client that retries could otherwise fill the memory. */
 enum { MAX_STALLED = 1000 };
+enum { USUAL_RESPONSE = 512 };
 
 /* ---- the end of a call ---- */
 
@@ -27,10 +28,10 @@ static void log_call(const struct call *call, const char *result)
         request_log_detail(details, "fault", NULL);
     if (call->access.denials)
         g_string_append(details, call->access.denials->str);
-    const char *request = unsupported_api_name(call->header.key);
+    int16_t key = call->header.key;
     request_log_add(call->server->config.requests,
             &(struct logged_request){connection_broker(call->connection), call->header.client_id, call->principal,
-                    request ? request : "-", result, details});
+                    key >= 0 && key < N_API_KEYS ? kafka_api_names[key] : "-", result, details});
 }
 
 void call_drop(struct call *call)
@@ -47,7 +48,7 @@ static void respond(struct call *call)
         failures_put(call, call->error, NULL, NULL);
     if (fault && fault->effect == FAULT_ERROR)
         failures_put(call, fault->error, fault->topic, fault->group);
-    GByteArray *out = g_byte_array_new();
+    GByteArray *out = g_byte_array_sized_new(USUAL_RESPONSE);
     response_header_write(&call->header, out);
     enum kafka_error error = wire_encode(call->header.response, call->header.version, call->response, out);
     log_call(call, error == KERR_NONE ? RESULT_OK : kafka_error_name(error));
@@ -75,6 +76,12 @@ static void suffer(struct call *call, bool is_applied, void (*then)(struct call 
 void call_answer(struct call *call)
 {
     suffer(call, /* is_applied= */ true, respond);
+}
+
+void call_part_done(struct call *call)
+{
+    if (--call->pending == 0)
+        call_answer(call);
 }
 
 int dispatch_tick(struct server *s)
@@ -110,12 +117,12 @@ static void meet_faults(struct call *call)
 {
     subjects_resolve(call);
     g_autoptr(GPtrArray) topics = subjects_names(call, KIND_TOPIC), groups = subjects_names(call, KIND_GROUP);
-    bool is_metadata = call->api->handle == handle_metadata;
-    g_autoptr(GPtrArray) all = is_metadata && metadata_wants_all(call)
+    bool is_metadata = call->header.request == &MetadataRequest_message;
+    g_autoptr(GPtrArray) all = is_metadata && subjects_are_all_topics(call)
                                        ? mirror_children(call->server->config.mirror, "/brokers/topics")
                                        : NULL;
     call->fault = faults_meet(
-            call->server->config.faults, &(struct fault_question){.request = unsupported_api_name(call->header.key),
+            call->server->config.faults, &(struct fault_question){.request = kafka_api_names[call->header.key],
                                                  .client = call->header.client_id ? call->header.client_id : "",
                                                  .broker = connection_broker(call->connection),
                                                  .topics = topics,

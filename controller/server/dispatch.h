@@ -1,6 +1,6 @@
 #pragma once
 /* Takes a decoded request through its fault, its handler and its line in `.state/requests`. It also implements
- * call_answer() and call_drop(). Network thread. */
+ * call_answer(), call_part_done() and call_drop(). Network thread. */
 #include "controller/server/call.h"
 
 void dispatch_begin(struct call *call);

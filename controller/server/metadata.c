@@ -167,12 +167,6 @@ static void add_asked_topics(struct call *call, const struct broker_metadata *m,
 
 /* ---- Metadata ---- */
 
-bool metadata_wants_all(const struct call *call)
-{
-    const struct MetadataRequest *q = call->request;
-    return q->Topics.n < 0 || (q->Topics.n == 0 && call->header.version == 0);
-}
-
 static void answer_metadata(struct call *call)
 {
     const struct broker_metadata *m = call->metadata;
@@ -189,7 +183,7 @@ static void answer_metadata(struct call *call)
     subjects_resolve(call);
     if (q->IncludeClusterAuthorizedOperations)
         r->ClusterAuthorizedOperations = cluster_operations(call);
-    for (guint i = 0; metadata_wants_all(call) && i < m->topics->len; i++) {
+    for (guint i = 0; subjects_are_all_topics(call) && i < m->topics->len; i++) {
         const struct topic_metadata *topic = &g_array_index(m->topics, struct topic_metadata, i);
         if (may_describe(call, topic->topic->name))
             add_known_topic(call, m, reachable, topic);
@@ -215,7 +209,7 @@ void handle_metadata(struct call *call)
     }
     for (int32_t i = 0; i < q->Topics.n && !by_id; i++)
         call_add_topic(call, q->Topics.items[i].Name);
-    call_metadata(call, by_id || metadata_wants_all(call), answer_metadata);
+    call_metadata(call, by_id || subjects_are_all_topics(call), answer_metadata);
 }
 
 /* ---- DescribeCluster ---- */

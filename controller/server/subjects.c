@@ -97,6 +97,12 @@ void subjects_resolve(struct call *call)
     }
 }
 
+bool subjects_are_all_topics(const struct call *call)
+{
+    const struct MetadataRequest *q = call->request;
+    return q->Topics.n < 0 || (q->Topics.n == 0 && call->header.version == 0);
+}
+
 GPtrArray *subjects_names(const struct call *call, const char *kind)
 {
     GPtrArray *names = g_ptr_array_new();

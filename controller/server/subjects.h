@@ -22,6 +22,8 @@ struct subjects {
 void subjects_collect(struct call *call);
 /* Gives the topics that have an id their names. `call->metadata` must have all topics, or be NULL. */
 void subjects_resolve(struct call *call);
+/* Returns whether a Metadata request asks for all topics. */
+bool subjects_are_all_topics(const struct call *call);
 /* Returns the names (char *, borrowed) of one kind. */
 GPtrArray *subjects_names(const struct call *call, const char *kind);
 /* Returns the kind of the names in a field of the call's request or response. */
