@@ -159,7 +159,6 @@ written() {
     kafkafs_start --user=cleaner
     cd "$KAFKAFS_MOUNT"
     written 'last year'
-    mkdir -p kafka-acl/{Topic,Group,Cluster}
     echo 'Allow All * User:cleaner' >>kafka-acl/Topic/orders
     run retire_as cleaner
     grep 'User:cleaner .* denied=Describe:' .state/requests

@@ -1,10 +1,11 @@
 #include "controller/server/waiting.h"
 #include "fs/base/clock.h"
 
-/* Its time has come, or nobody waits for the answer any more. */
+/* Its time has come, or nobody waits for the answer any more. A test reads the result of a request that a fault has
+ * held from the log, even after its client has left. */
 static bool is_over(const struct call *call)
 {
-    return monotonic_ms() >= call->deadline_ms || !connection_is_open(call->connection) ||
+    return monotonic_ms() >= call->deadline_ms || (!connection_is_open(call->connection) && !call->fault) ||
            network_ended(call->server->network);
 }
 

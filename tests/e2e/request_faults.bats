@@ -86,23 +86,25 @@ assert [struct.unpack_from(">i", b.read(struct.unpack(">i", b.read(4))[0]))[0] f
 }
 
 @test "a held request is carried out after its client has left, but not after its broker has died" {
-    echo 'AlterClientQuotas hold' >"$M/.state/faults"
+    echo '* hold' >"$M/.state/faults"
     wire '
-for broker in 1, 2:
+quota = dict(Entity=[dict(EntityType="user", EntityName="u")], Ops=[dict(Key="producer_byte_rate", Value=5)])
+for broker, name in (1, "DeleteTopics"), (2, "AlterClientQuotas"):
     b = connect(broker)
     b.exchange = lambda data: b.socket.sendall(struct.pack(">i", len(data)) + data) or b.read(1)
     b.socket.settimeout(.001)
     with contextlib.suppress(TimeoutError):
-        b.ask("AlterClientQuotas", 1, Entries=[dict(Entity=[dict(EntityType="user", EntityName=f"u{broker}")],
-                                                    Ops=[dict(Key="producer_byte_rate", Value=5)])])
+        b.ask(name, 1, TopicNames=["a"], TimeoutMs=20000, Entries=[quota])
     until_hit(broker)
     b.socket.close()'
     kill_broker 2
     start_broker 2
     echo none >"$M/.state/faults"
-    until_says 1 grep -c ' 1 - User:ANONYMOUS AlterClientQuotas ok user=u1 fault' "$M/.state/requests"
-    grep ' 2 - User:ANONYMOUS AlterClientQuotas dropped user=u2 fault' "$M/.state/requests"
-    is "$(ls "$M/config/users")" u1
+    until_says 1 grep -c ' 1 - User:ANONYMOUS DeleteTopics ok topic=a fault' "$M/.state/requests"
+    grep ' 2 - User:ANONYMOUS AlterClientQuotas dropped user=u fault' "$M/.state/requests"
+    settle
+    gone a
+    is "$(ls "$M/config/users")" ''
 }
 
 # bats test_tags=slow

@@ -110,7 +110,8 @@ _kafkafs_add_users() (
     done
 )
 
-# _kafkafs_export_logins DIR: adds the brokers' addresses to each login. A broker keeps its ports when it restarts.
+# _kafkafs_export_logins DIR: adds the brokers' addresses to each login, and makes the directories for the users' ACLs.
+# A broker keeps its ports when it restarts.
 _kafkafs_export_logins() {
     local servers file
     servers=$(grep -ho '"SASL_PLAINTEXT://[^"]*' "$KAFKAFS_MOUNT"/brokers/ids/* | sed 's,.*//,,' | paste -sd,) || true
@@ -121,6 +122,7 @@ _kafkafs_export_logins() {
     for file in "$1"/*.properties; do
         echo "bootstrap.servers=$servers" >>"$file" || return
     done
+    mkdir -p "$KAFKAFS_MOUNT"/kafka-acl{,-extended/prefixed}/{Topic,Group,Cluster,TransactionalId} || return
     export KAFKAFS_LOGINS=$1
 }
 
