@@ -2,6 +2,7 @@
  * Broker 1 gets it on a PLAINTEXT listener. If it begins with SaslHandshake, broker 2 gets it, which requires a login.
  */
 #include <arpa/inet.h>
+#include <poll.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -10,14 +11,26 @@
 
 static struct memory_cluster *start(void)
 {
-    struct memory_cluster *c = memory_cluster_new(1);
-    g_autofree char *file = g_build_filename(c->dir, "server-2.properties", NULL);
-    FUZZ_CHECK(g_file_set_contents(file,
-            "broker.id=2\nlog.dirs=2\nlisteners=SASL_PLAINTEXT://:0\nsecurity.inter.broker.protocol=SASL_PLAINTEXT\n"
-            "sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256\nsasl.jaas.config=M required user_a=b;\n",
-            -1, NULL));
+    struct memory_cluster *c = memory_cluster_with(2,
+            "listeners=SASL_PLAINTEXT://:0\nsecurity.inter.broker.protocol=SASL_PLAINTEXT\n"
+            "sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256\nsasl.jaas.config=M required user_a=b;\n");
     FUZZ_CHECK(cluster_start(c->cluster) == 0);
     return c;
+}
+
+/* A broker neither admits nor answers a client that has left, so this waits a moment for each response. */
+static void send_requests(int fd, const uint8_t *input, size_t size)
+{
+    char answer[4096];
+    for (size_t at = 0; at < size;) {
+        uint32_t announced = UINT32_MAX;
+        memcpy(&announced, input + at, MIN(size - at, sizeof announced));
+        size_t whole = sizeof announced + ntohl(announced), len = MIN(whole, size - at);
+        if (send(fd, input + at, len, MSG_NOSIGNAL) < 0 || len < whole ||
+                poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, 50) != 1 || read(fd, answer, sizeof answer) <= 0)
+            return;
+        at += len;
+    }
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *input, size_t size)
@@ -35,7 +48,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *input, size_t size)
     FUZZ_CHECK(fd >= 0 && bind(fd, (const struct sockaddr *)&from, sizeof from) == 0);
     /* The fuzzer's clock interrupts calls. */
     FUZZ_CHECK(TEMP_FAILURE_RETRY(connect(fd, (struct sockaddr *)&at, sizeof at)) == 0);
-    (void)!send(fd, input, size, MSG_NOSIGNAL);
+    send_requests(fd, input, size);
     shutdown(fd, SHUT_WR);
     while (TEMP_FAILURE_RETRY(read(fd, answer, sizeof answer)) > 0)
         ;
