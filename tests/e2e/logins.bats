@@ -150,7 +150,7 @@ for name in "jörg", "a=2C,b", "a b+c", "a@b/c", "<default>":
     is "$(grep listener-unchecked "$M/.state/tables/problems" | cut -d ' ' -f 1-3 | xargs)" \
         'note listener-unchecked 1 note listener-unchecked 2'
     grep 'SASL_SSL.needs.TLS' "$M/.state/tables/problems"
-    grep 'listeners* that checks* no login' "$M/.state/status"
+    grep -E 'that checks? no login' "$M/.state/status"
 }
 
 # bats test_tags=slow

@@ -1,11 +1,12 @@
 # Kafka's Java client logs in at hosted brokers, and a real broker confirms the outcomes that e2e/logins.bats expects.
+# shellcheck disable=SC2153 # jvm.bash sets JVM and Z.
 load ../lib/mount
 load ../lib/jvm
 load ../lib/logins
 
 setup() {
     new_cluster "${WITH_LOGINS[@]}" sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256,SCRAM-SHA-512
-    R=$W JVMS=$W/jvms
+    export R=$W JVMS=$W/jvms
 }
 teardown() {
     local result=0
@@ -33,7 +34,6 @@ teardown() {
     local plain sasl user
     read -r plain sasl < <(reserve_ports 2 | xargs)
     start_zookeeper 1
-    # shellcheck disable=SC2153 # jvm.bash sets it
     broker_file 1 "${WITH_LOGINS[@]}" "zookeeper.connect=$Z" \
         "listeners=PLAINTEXT://127.0.0.1:$plain,SASL_PLAINTEXT://127.0.0.1:$sasl" >"$R/server-1.properties"
     start_kafka 1
