@@ -99,3 +99,17 @@ assert outcome(b, "CreateAcls", 3, Creations=[acl]) == [0]'
     remount_with
     is "$(listed 2),$(listed 3)" 'mine other,'
 }
+
+@test "with -o guard, the first ACL is said to have no effect only if the brokers have no authorizer" {
+    local warned=()
+    for class in '' kafka.security.authorizer.AclAuthorizer; do
+        rm -rf "$C/metadata" "$D"/*/*
+        echo "authorizer.class.name=$class" | tee -a "$C"/*.properties
+        start_kafkafs -o guard
+        mkdir -p "$M/kafka-acl/Topic"
+        echo 'Allow Read * User:app' >>"$M/kafka-acl/Topic/mine"
+        warned+=("$(grep -c 'no broker watches' "$M/.state/errors" || true)")
+        stop_kafkafs
+    done
+    is "${warned[*]}" '1 0'
+}

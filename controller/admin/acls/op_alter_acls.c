@@ -417,6 +417,17 @@ static void review(const struct admin *a, void *state, struct plan *plan)
 
 /* ---- as znodes ---- */
 
+/* Hosted brokers read ACLs from the tree, and so do not create the parent of the notifications when they start. */
+static bool hosts_authorizer(const struct admin *a)
+{
+    g_autoptr(GArray) ids = lookup_brokers(a->mirror);
+    g_autofree char *class =
+            admin_kind(a).hosted_brokers && ids->len > 0
+                    ? a->brokers.file_value(a->brokers.ctx, g_array_index(ids, int32_t, 0), "authorizer.class.name")
+                    : NULL;
+    return class && *class;
+}
+
 static void put_znodes(const struct admin *a, void *state, struct plan *plan)
 {
     const struct acl_update *u = state;
@@ -429,7 +440,7 @@ static void put_znodes(const struct admin *a, void *state, struct plan *plan)
         plan->result_op = znode_put(plan->txn, u->path, acls_encode(&a->dialect, u->after), seen);
     else
         txn_expect(plan->txn, txn_delete(plan->txn, u->path, -1), seen);
-    if (znode_create_parents(a->mirror, prefix, plan) && a->as_live)
+    if (znode_create_parents(a->mirror, prefix, plan) && a->as_live && !hosts_authorizer(a))
         plan_warn(plan, "no broker watches for ACL changes; they apply when brokers start with an authorizer");
     txn_create(plan->txn, prefix, notification, CREATE_SEQUENTIAL);
 }
