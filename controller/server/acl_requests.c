@@ -116,7 +116,8 @@ void handle_describe_acls(struct call *call)
             q->ResourceNameFilter, q->PrincipalFilter, q->HostFilter};
     if (drop_unknown(call, f.type, f.pattern, f.operation, f.permission))
         return;
-    if (call->access.has_authorizer) {
+    call->error = gate_cluster(call, OPERATION_DESCRIBE); /* Kafka drops a request before it would deny it. */
+    if (call->access.has_authorizer && call->error == KERR_NONE) {
         each_match(call, &f, describe, NULL);
     } else {
         r->ErrorCode = KERR_SECURITY_DISABLED;

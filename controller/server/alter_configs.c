@@ -75,6 +75,9 @@ static struct fault fault_of_request(const struct alteration *a)
     }
     if (a->type == RESOURCE_TOPIC)
         return *a->name ? (struct fault){0} : fault(KERR_INVALID_REQUEST, "Default topic resources are not allowed.");
+    if (a->type == RESOURCE_BROKER_LOGGER && !a->replace &&
+            !gate_allows(a->call, OPERATION_ALTER_CONFIGS, ACL_RESOURCE_CLUSTER, ACL_THE_CLUSTER.name))
+        return fault(KERR_CLUSTER_AUTHORIZATION_FAILED, NULL);
     if (a->type != RESOURCE_BROKER)
         return fault(KERR_INVALID_REQUEST,
                 call_format(a->call, "AlterConfigs is only supported for topics and brokers, but resource type is %d",

@@ -35,7 +35,7 @@ static const struct api apis[] = {
         {&ListTransactionsRequest_message, 1, .handle = handle_list_transactions},
         {&DescribeTransactionsRequest_message, 0, .handle = handle_describe_transactions},
         {&DescribeProducersRequest_message, 0, .handle = handle_describe_producers},
-        {&DescribeAclsRequest_message, 3, .handle = handle_describe_acls, OPERATION_DESCRIBE},
+        {&DescribeAclsRequest_message, 3, .handle = handle_describe_acls},
         {&CreateAclsRequest_message, 3, .handle = handle_create_acls, OPERATION_ALTER},
         {&DeleteAclsRequest_message, 3, .handle = handle_delete_acls, OPERATION_ALTER},
         {&DescribeLogDirsRequest_message, 4, .handle = handle_describe_log_dirs, OPERATION_DESCRIBE},
@@ -113,11 +113,12 @@ GArray *server_requests(void)
     return all;
 }
 
-static bool is_about_groups(const struct api *api)
+static bool is_about_groups_or_transactions(const struct api *api)
 {
     return api->handle == handle_offset_commit || api->handle == handle_offset_fetch ||
            api->handle == handle_delete_offsets || api->handle == handle_find_coordinator ||
-           api->handle == handle_describe_groups || api->handle == handle_delete_groups;
+           api->handle == handle_describe_groups || api->handle == handle_delete_groups ||
+           api->handle == handle_describe_transactions;
 }
 
 /* These encode each name and value that they store, so a clone can serve whatever its original had. */
@@ -125,13 +126,14 @@ static bool may_have_nul(const struct api *api)
 {
     return api->handle == handle_describe_acls || api->handle == handle_create_acls ||
            api->handle == handle_delete_acls || api->handle == handle_describe_client_quotas ||
-           api->handle == handle_alter_client_quotas || is_about_groups(api);
+           api->handle == handle_alter_client_quotas || is_about_groups_or_transactions(api);
 }
 
 /* False: `in->why` says what is wrong. */
 static bool read_body(struct call *call, const struct api *api, struct wire_reader *in)
 {
-    in->repairs_text = is_about_groups(api); /* librdkafka sends any bytes as the metadata of a commit. */
+    in->repairs_text =
+            is_about_groups_or_transactions(api); /* librdkafka sends any bytes as the metadata of a commit. */
     call->request = wire_decode(call->header.request, call->header.version, in, call->memory);
     call->response = wire_new(call->memory, call->header.response);
     if (in->has_nul && !may_have_nul(api))

@@ -150,10 +150,10 @@ static void create_topic(struct call *call, struct MetadataResponseTopic *result
 
 /* ---- the request ---- */
 
-/* Only a valid name gets this code. An unknown id gets another, and a request for all topics gets none. */
+/* An invalid name counts too, because Kafka first asks whether the client may create it. An unknown id does not. */
 static bool is_missing(const struct MetadataResponseTopic *topic)
 {
-    return topic->ErrorCode == KERR_UNKNOWN_TOPIC_OR_PARTITION;
+    return topic->ErrorCode == KERR_UNKNOWN_TOPIC_OR_PARTITION || topic->ErrorCode == KERR_INVALID_TOPIC_EXCEPTION;
 }
 
 static void create_missing_topics(struct call *call)
@@ -168,11 +168,13 @@ static void create_missing_topics(struct call *call)
     WIRE_FOREACH (topic, response->Topics) {
         if (!is_enabled || !is_missing(topic))
             continue;
-        topic->ErrorCode = (int16_t)gate_creation(call, topic->Name);
-        if (topic->ErrorCode == KERR_NONE)
-            create_topic(call, topic);
-        else
+        enum kafka_error denial = gate_creation(call, topic->Name);
+        if (denial != KERR_NONE) {
+            topic->ErrorCode = (int16_t)denial;
             topic->TopicAuthorizedOperations = INT32_MIN;
+        } else if (topic->ErrorCode != KERR_INVALID_TOPIC_EXCEPTION) {
+            create_topic(call, topic);
+        }
     }
     call_part_done(call);
 }

@@ -76,6 +76,8 @@ static struct FindCoordinatorResponse_Coordinator find(const struct coordinators
         broker = connection_broker(call->connection);
     else if (q->KeyType != KEY_SHARE || call->header.version < 6)
         found.ErrorCode = KERR_INVALID_REQUEST;
+    else if (!gate_allows(call, OPERATION_CLUSTER_ACTION, ACL_RESOURCE_CLUSTER, ACL_THE_CLUSTER.name))
+        found.ErrorCode = KERR_CLUSTER_AUTHORIZATION_FAILED;
     int32_t port = port_of(call, broker);
     if (port > 0) {
         found.NodeId = broker;

@@ -40,6 +40,15 @@ static bool all_have_leaders(const struct call *call)
     return true;
 }
 
+/* Kafka resets TopicConfigErrorCode if it has tried to create the topic, and has failed. */
+static bool has_config_error_code(struct call *call, const topic_result *t)
+{
+    if (strcmp(t->Name, "__cluster_metadata") == 0)
+        return false;
+    return t->ErrorCode == KERR_NONE || t->ErrorCode == KERR_TOPIC_AUTHORIZATION_FAILED ||
+           call_counted(call, call_format(call, "asked %s", t->Name)) > 1;
+}
+
 /* Without DescribeConfigs, a client learns nothing about the topic that it has created. */
 static void answer_what_is_visible(struct call *call)
 {
@@ -49,7 +58,7 @@ static void answer_what_is_visible(struct call *call)
             *t = (topic_result){.Name = t->Name,
                     .ErrorCode = t->ErrorCode,
                     .ErrorMessage = t->ErrorMessage,
-                    .TopicConfigErrorCode = KERR_TOPIC_AUTHORIZATION_FAILED,
+                    .TopicConfigErrorCode = has_config_error_code(call, t) ? KERR_TOPIC_AUTHORIZATION_FAILED : 0,
                     .NumPartitions = -1,
                     .ReplicationFactor = -1};
     call_answer(call);

@@ -112,7 +112,9 @@ static void fetch_group(
             add_partition(f, topic, &p)->ErrorCode = is_denied ? KERR_TOPIC_AUTHORIZATION_FAILED : KERR_NONE;
         }
     }
-    if (ret->ErrorCode != KERR_NONE && version >= GROUP_ERROR_VERSION)
+    /* Version 1 has no field for the group's error, and Kafka then denies the group by listing nothing. */
+    bool is_silent = version != ZOOKEEPER_VERSION && ret->ErrorCode == KERR_GROUP_AUTHORIZATION_FAILED;
+    if (is_silent || (ret->ErrorCode != KERR_NONE && version >= GROUP_ERROR_VERSION))
         ret->Topics.n = 0;
 }
 

@@ -121,6 +121,8 @@ static moved_topic *find_result(const struct call *call, GHashTable *places, con
 static void move_logs(struct call *call, const struct running_broker *b, const char *path, const asked_topic *asked,
         GHashTable *places, gen_t gen)
 {
+    if (call->error != KERR_NONE) /* Only such a response also lists a topic without partitions. */
+        find_result(call, places, asked->Name);
     for (int32_t i = 0; i < asked->Partitions.n; i++) {
         if (!call_last_time(call, call_partition_key(call, asked->Name, asked->Partitions.items[i])))
             continue;

@@ -251,6 +251,10 @@ void handle_alter_client_quotas(struct call *call)
     g_autoptr(GPtrArray) changes = g_ptr_array_new();
     WIRE_FOREACH (asked, q->Entries) {
         struct quota_entity e = {0};
+        if (call->error != KERR_NONE) { /* The response repeats each entity as it was sent. */
+            new_change(call, asked, NULL);
+            continue;
+        }
         keep_last_names(call, asked);
         const char *path = read_entity(call, asked, &e);
         struct quota_change *c = path ? g_hash_table_lookup(by_path, path) : NULL;

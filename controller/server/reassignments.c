@@ -144,7 +144,7 @@ void handle_alter_partition_reassignments(struct call *call)
     }
     keep_last_entries(call);
     for (int32_t i = 0; i < q->Topics.n; i++) {
-        if (q->Topics.items[i].Partitions.n == 0)
+        if (q->Topics.items[i].Partitions.n == 0 && call->error == KERR_NONE)
             continue;
         struct AlterPartitionReassignmentsResponse_ReassignableTopicResponse *t = wire_add(call->memory, r->Responses);
         t->Name = q->Topics.items[i].Name;
@@ -207,14 +207,29 @@ static void list_topic(const struct call *call, const char *topic, const GArray 
     topic_assignment_free(a);
 }
 
+/* Kafka's response to a denied request lists the partitions of the request, without replicas. */
+static void repeat_partitions(const struct call *call)
+{
+    const struct ListPartitionReassignmentsRequest *q = call->request;
+    struct ListPartitionReassignmentsResponse *r = call->response;
+    WIRE_FOREACH (asked, q->Topics) {
+        struct ListPartitionReassignmentsResponse_OngoingTopicReassignment *t = wire_add(call->memory, r->Topics);
+        t->Name = asked->Name;
+        WIRE_FOREACH (partition, asked->PartitionIndexes)
+            wire_add(call->memory, t->Partitions)->PartitionIndex = *partition;
+    }
+}
+
 void handle_list_partition_reassignments(struct call *call)
 {
     const struct ListPartitionReassignmentsRequest *q = call->request;
     struct ListPartitionReassignmentsResponse *r = call->response;
     struct mirror *mirror = call->server->config.mirror;
     struct bytes *data = NULL;
-    if (!call_is_for_controller(call)) {
-        r->ErrorCode = KERR_NOT_CONTROLLER;
+    if (call->error != KERR_NONE || !call_is_for_controller(call)) {
+        if (call->error != KERR_NONE)
+            repeat_partitions(call);
+        r->ErrorCode = KERR_NOT_CONTROLLER; /* `call->error` replaces it. */
         call_answer(call);
         return;
     }

@@ -52,6 +52,13 @@ static void describe_user(const struct call *call, const char *in_tree, bool ask
 void handle_describe_user_scram_credentials(struct call *call)
 {
     const struct DescribeUserScramCredentialsRequest *q = call->request;
+    struct DescribeUserScramCredentialsResponse *r = call->response;
+    if (call->error != KERR_NONE) { /* Kafka repeats the error for each user, without the name. */
+        for (int32_t i = 0; i < q->Users.n; i++)
+            wire_add(call->memory, r->Results);
+        call_answer(call);
+        return;
+    }
     g_autoptr(GPtrArray) all = q->Users.n <= 0 ? mirror_children(call->server->config.mirror, "/config/users") : NULL;
     for (guint i = 0; all && i < all->len; i++)
         if (entity_name(call, g_ptr_array_index(all, i)))
@@ -63,7 +70,6 @@ void handle_describe_user_scram_credentials(struct call *call)
             describe_user(call, entity_in_tree(call, user->Name), /* asked_for= */ true);
             continue;
         }
-        struct DescribeUserScramCredentialsResponse *r = call->response;
         struct DescribeUserScramCredentialsResponse_DescribeUserScramCredentialsResult *u =
                 wire_add(call->memory, r->Results);
         u->User = user->Name;
