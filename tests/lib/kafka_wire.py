@@ -191,9 +191,9 @@ def decode(message, version, data):
 
 
 class Broker:
-    def __init__(self, port, host='127.0.0.1', client_id=None, messages=MESSAGES):
+    def __init__(self, port, host='127.0.0.1', client_id=None, messages=MESSAGES, source=''):
         self.client_id, self.messages = client_id, messages
-        self.socket = socket.create_connection((host, port), timeout=50)
+        self.socket = socket.create_connection((host, port), timeout=50, source_address=(source, 0) if source else None)
 
     def exchange(self, request):
         """bytes there and back, without their lengths"""

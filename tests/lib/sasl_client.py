@@ -22,8 +22,8 @@ class Refused(Exception):
 
 
 class Client(Broker):
-    def __init__(self, port):
-        super().__init__(port, client_id='tester')
+    def __init__(self, port, source=''):
+        super().__init__(port, client_id='tester', source=source)
         self.mechanism, self.is_raw = None, False
 
     def check(self, name, version, **fields):

@@ -14,6 +14,8 @@ TOPIC, BROKER, BROKER_LOGGER, CLIENT_METRICS = 2, 4, 8, 16
 ABSENT = 9  # a broker that never runs, so a deletion or a move that needs it stays in progress
 TIMEOUT = 30000
 NO_ID = '0' * 32
+ALL_ACLS = {'ResourceTypeFilter': 1, 'ResourceNameFilter': None, 'PatternTypeFilter': 1, 'PrincipalFilter': None, 'HostFilter': None,
+            'Operation': 1, 'PermissionType': 1}
 
 TOPICS = ['a', 'b', 'c', 'd.e', 'd_e', 'F-1']
 ODD_TOPICS = ['', '.', '..', 'a/b', 'a/partitions', '/', 'a b', 'é', 'none', 'x' * 249, 'x' * 250, '<default>', '__cluster_metadata']
@@ -58,10 +60,11 @@ class Request:
     api: str
     version: int
     fields: dict
+    client: tuple = None  # Who sends it (acl_requests.py). The default is a super user.
 
     def __str__(self):
         return re.sub(r'(x|(?:\\u\w{4}){1,2}?)\1{199,}', lambda m: f'{m[1]}*{len(m[0]) // len(m[1])}',
-                      f'{self.broker} {self.api} {self.version} {json.dumps(self.fields)}')
+                      f'{self.broker} {self.api} {self.version} {json.dumps(self.fields)}') + (f' as {self.client}' if self.client else '')
 
 
 def creation(name, *replicas):
@@ -438,3 +441,13 @@ class Generator(random.Random):
     @api('DescribeTransactions', 1, 0, 0.9)
     def describe_transactions(self):
         return {'TransactionalIds': self.some(self.group)}
+
+    # ---- logins, on a connection that needs none or has one; only acl_requests.py sends these ----
+
+    @api('SaslHandshake', 0, 1)
+    def sasl_handshake(self):
+        return {'Mechanism': self.choice(['PLAIN', 'SCRAM-SHA-512', 'x'])}
+
+    @api('SaslAuthenticate', 0, 2)
+    def sasl_authenticate(self):
+        return {'AuthBytes': self.choice([b'', b'\0root\0root-password']).hex()}

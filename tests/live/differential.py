@@ -11,7 +11,7 @@ import re
 import socket
 
 import jvm
-from admin_requests import ABSENT, APIS, BROKER, BROKER_LOGGER, GROUPS, NO_ID, TIMEOUT, TOPIC, Generator, Request, create, creation, reassign
+from admin_requests import ABSENT, ALL_ACLS, APIS, BROKER, BROKER_LOGGER, GROUPS, NO_ID, TIMEOUT, TOPIC, Generator, Request, create, creation, reassign
 from group_members import EMBEDDED, Coordinator, decoded, stage
 from group_requests import SITUATIONS, GroupGenerator, commit, fetch, set_members, situations
 from kafka_wire import NAMES, Broker
@@ -27,8 +27,6 @@ BROKERS = 1, 2
 PERMANENT = '__consumer_offsets', '__transaction_state', 'doomed'
 SETTINGS = ZooKeeperMode.AUTHORIZER + '''\
 broker.id=$id
-super.users=User:ANONYMOUS
-auto.create.topics.enable=false
 auto.leader.rebalance.enable=false
 log.segment.delete.delay.ms=60000
 log.cleaner.backoff.ms=3600000
@@ -38,8 +36,7 @@ replica.fetch.wait.max.ms=20
 transaction.state.log.num.partitions=1
 zookeeper.session.timeout.ms=60000
 '''
-ALL_ACLS = {'ResourceTypeFilter': 1, 'ResourceNameFilter': None, 'PatternTypeFilter': 1, 'PrincipalFilter': None, 'HostFilter': None,
-            'Operation': 1, 'PermissionType': 1}
+WITHOUT_LOGINS = dict.fromkeys(BROKERS, 'super.users=User:ANONYMOUS\nauto.create.topics.enable=false\n')
 
 # ---- responses as sets of facts, such as Topics[a].Partitions[0].ErrorCode=3 ----
 
@@ -47,6 +44,7 @@ IGNORED = {'ErrorMessage', 'ThrottleTimeMs', 'ClusterId', 'Port', 'TotalBytes', 
 IDENTIFYING = ['ResourceType', 'PatternType', 'ResourceName', 'Name', 'Topic', 'TopicName', 'PartitionIndex', 'PartitionId', 'User', 'Mechanism',
                'GroupId', 'MemberId', 'TransactionalId', 'Key', 'NodeId', 'BrokerId', 'ApiKey', 'Principal', 'Operation', 'PermissionType']
 OWN_SETTINGS = re.compile(r'Configs\[(listeners|log\.dirs|zookeeper\.connect)\]')
+DENIAL = re.compile(r'ErrorCode=(29|30|31|53)$')
 
 
 def identity(item, position):
@@ -72,31 +70,42 @@ def facts(value, path=''):
     return set() if OWN_SETTINGS.search(path) else {f'{path}={value!r}'}
 
 
+def is_denied_entirely(found):
+    codes = [fact for fact in found if 'ErrorCode=' in fact]
+    return codes and all(map(DENIAL.search, codes))
+
+
 # ---- the two clusters ----
 
 class Cluster:
     """A subclass has settle(api), which returns when every broker has applied the changes of such a request.
     It also has set_members(group, members)."""
 
-    def __init__(self, servers, addresses):
+    listeners = 'PLAINTEXT',
+
+    def __init__(self, servers, address):
         self.servers, self.connections = servers, {}
-        self.ports = {broker: int(address.split(':')[1]) for broker, address in zip(BROKERS, addresses)}
+        self.ports = {(broker, name): int(address(broker, name).split(':')[1]) for broker in BROKERS for name in self.listeners}
 
     def close(self):
         for connection in self.connections.values():
             connection.socket.close()
 
-    def ask(self, broker, api, version, **fields):
-        if broker not in self.connections:
-            self.connections[broker] = Broker(self.ports[broker])
+    def connect(self, broker, client=None):
+        return Broker(self.ports[broker, 'PLAINTEXT'])
+
+    def ask(self, broker, api, version, client=None, **fields):
+        key = broker, client
+        if key not in self.connections:
+            self.connections[key] = self.connect(broker, client)
         try:
-            return self.connections[broker].ask(api, version, **fields)
+            return self.connections[key].ask(api, version, **fields)
         except (EOFError, ConnectionError):
-            self.connections.pop(broker).socket.close()
+            self.connections.pop(key).socket.close()
             return {'Connection': 'closed'}
         except TimeoutError:
-            self.connections.pop(broker).socket.close()  # A late response must not reach the next test.
-            raise RuntimeError(f'{type(self).__name__}: no response to {Request(broker, api, version, fields)}') from None
+            self.connections.pop(key).socket.close()  # A late response must not reach the next test.
+            raise RuntimeError(f'{type(self).__name__}: no response to {Request(broker, api, version, fields, client)}') from None
 
     def topics(self, broker=1):
         return {topic['Name']: topic for topic in self.ask(broker, 'Metadata', 12, Topics=None)['Topics']}
@@ -125,18 +134,23 @@ class Cluster:
             return self.topics().get(match[1], {'TopicId': '34' * 16})['TopicId']
         log_dir = str(self.servers.log_dir(request.broker))
         fields = json.loads(re.sub(r'\$id ([^"]+)', topic_id, json.dumps(request.fields)).replace('$dir', log_dir))
-        response = self.ask(request.broker, request.api, request.version, **fields)
-        if request.api.startswith(('Alter', 'Incremental', 'Create', 'Delete', 'Elect')):
+        response = self.ask(request.broker, request.api, request.version, request.client, **fields)
+        found = {fact.replace(log_dir, '$dir') for fact in facts(response)}
+        may_write = request.api.startswith(('Alter', 'Incremental', 'Create', 'Delete', 'Elect')) or self.may_create_topics(request)
+        if may_write and not is_denied_entirely(found):
             self.settle(request.api)
-        return {fact.replace(log_dir, '$dir') for fact in facts(response)}
+        return found
 
     def delete(self, topics):
         if topics:
             self.send(Request(1, 'DeleteTopics', 5, {'TopicNames': topics, 'TimeoutMs': TIMEOUT}))
 
+    def may_create_topics(self, request):
+        return request.api == 'CreateTopics'
+
     def play(self, request):
         """Automatic placement starts at a random broker, so only the shape of such a topic is compared, and it is deleted."""
-        if request.api != 'CreateTopics':
+        if not self.may_create_topics(request):
             return self.send(request)
         before, found = self.topics(), self.send(request)
         placed = {topic['Name'] for topic in request.fields['Topics'] if not topic.get('Assignments')} - before.keys()
@@ -197,17 +211,19 @@ class Cluster:
 
 
 class Hosted(Cluster):
-    def __init__(self, run):
+    def __init__(self, run, settings=WITHOUT_LOGINS):
         self.mount = Mounted(run.kafkafs, run.scratch, None, 'hosted')
-        servers = Servers(self.mount.dir / 'cluster', None, SETTINGS + 'listeners=PLAINTEXT://127.0.0.1:0\n')
+        servers = Servers(self.mount.dir / 'cluster', None, listeners=self.listeners)
+        free_ports = ','.join(f'{name}://127.0.0.1:0' for name in self.listeners)
         for broker in BROKERS:
+            servers.settings = f'{SETTINGS}{settings[broker]}listeners={free_ports}\n'
             servers.log_dir(broker).mkdir()
             os.rename(servers.prepare(broker), servers.dir / f'server-{broker}.properties')
         self.mount.source, self.mount.options, self.mount.ready_file = servers.dir, 'rw', '.state/controller/epoch'
         run.callback(run.report.test, 'kafkafs ends cleanly', self.mount.unmount)
         self.mount.mount()
         self.settle()
-        super().__init__(servers, map(self.mount.address, BROKERS))
+        super().__init__(servers, self.mount.address)
 
     def settle(self, api=None):
         self.mount.read('.state/settled')
@@ -218,16 +234,17 @@ class Hosted(Cluster):
 
 
 class Real(Cluster):
-    def __init__(self, run):
+    def __init__(self, run, settings=WITHOUT_LOGINS):
         hosts = run.scratch / 'hosts'  # instead of DNS, where Kafka would look up the names of IP quotas
         hosts.write_text(f'127.0.0.1 localhost {socket.gethostname()}\n')
-        kafka = run.enter_context(ZooKeeperMode(run.scratch / 'real', jvm.KAFKA, SETTINGS, java_options=[f'-Djdk.net.hosts.file={hosts}']))
+        kafka = run.enter_context(ZooKeeperMode(run.scratch / 'real', jvm.KAFKA, '', self.listeners, [f'-Djdk.net.hosts.file={hosts}']))
         for broker in BROKERS:
+            kafka.settings = SETTINGS + settings[broker]
             kafka.start(broker)
-        super().__init__(kafka, map(kafka.address, BROKERS))
+        super().__init__(kafka, kafka.address)
         self.zk, self.sentinels = run.enter_context(kafka.session()), itertools.count()
         self.logs = [run.enter_context(open(kafka.log(broker), 'rb')) for broker in BROKERS]
-        self.coordinator, self.coordinator_log = Coordinator(self.ports[1]), run.enter_context(open(kafka.log(1), 'rb'))
+        self.coordinator, self.coordinator_log = Coordinator(lambda: self.connect(1)), run.enter_context(open(kafka.log(1), 'rb'))
         level = {'Name': 'kafka.coordinator.group.GroupCoordinator', 'Value': 'INFO'}
         response = self.ask(1, 'IncrementalAlterConfigs', 1, Resources=[{'ResourceType': BROKER_LOGGER, 'ResourceName': '1', 'Configs': [level]}])
         equal(response['Responses'][0]['ErrorCode'], 0)
@@ -285,14 +302,20 @@ class Real(Cluster):
             assert name.encode() in text, f'{log.name} lacks {name}'
         for log in self.logs:
             eventually(lambda text=bytearray(): logged(log, text))
-        for notification in self.zk.children('/config/changes'):  # brokers read all of them at each new one
-            self.zk.delete(f'/config/changes/{notification}')
+        self.delete_notifications('/config/changes')
+
+    def delete_notifications(self, *paths):
+        """Brokers list all of them at each new one."""
+        for path in paths:
+            for notification in self.zk.children(path):
+                self.zk.delete(f'{path}/{notification}')
 
     def settle(self, api):
-        if api.endswith('Configs'):
+        if api.endswith(('Configs', 'Credentials')):
             self.configs_are_applied()
         elif api.endswith('Acls'):
             eventually(lambda: equal(*[facts(self.ask(broker, 'DescribeAcls', 3, **ALL_ACLS)) for broker in BROKERS]))
+            self.delete_notifications('/kafka-acl-changes', '/kafka-acl-extended-changes')
         else:
             eventually(self.topics_agree)
 
@@ -315,6 +338,7 @@ ALLOWED = {
     'topics without partitions in a response': (r' (Offset(Commit|Fetch|Delete)|ElectLeaders) .*": \[\]', r'\]\.(Name|Topic)='),
     'dead replicas in Metadata version 0': (' Metadata 0 ', r'^Topics\[moving-\d+\]\.Partitions\[\d+\]\.(ErrorCode=[09]$|ReplicaNodes)'),
     'leader epoch after a changed reassignment': ('', r'Topics\[moving-\d+\]\.Partitions\[\d+\]\.LeaderEpoch='),
+    '__cluster_metadata is not created': (' Metadata ', r'^Topics\[__cluster_metadata\]\.ErrorCode=(5|42)$|^placed\.__cluster_metadata='),
     'IsDefault in version 0': (' DescribeConfigs 0 ', r'\.IsDefault='),
     'partitions without a valid replica': (r' CreateTopics .*"BrokerIds": \[(-1)?\]', r'^Topics\['),
     'quotas that are not finite': (r' AlterClientQuotas .*(Infinity|NaN)', 'ErrorCode='),
@@ -357,6 +381,7 @@ def compare(request, real, hosted, allowed):
         name: {fact for fact in differing if re.search(of_fact, fact)}
         for name, (of_request, of_fact) in ALLOWED.items() if re.search(of_request, str(request))}
     for name, excused in excuses.items():
+        excused = {fact for fact in excused if not DENIAL.search(fact) and 'AuthorizedOperations=' not in fact}
         allowed[name] += bool(excused & differing)
         differing -= excused
     return [f'  {"Kafka " if fact in real else "hosted"} {abbreviated(fact)}' for fact in sorted(differing)]

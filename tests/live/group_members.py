@@ -7,7 +7,7 @@ import struct
 from concurrent.futures import ThreadPoolExecutor
 from urllib.parse import quote
 
-from kafka_wire import MESSAGES, Broker, Reader, Writer, read_table
+from kafka_wire import MESSAGES, Reader, Writer, read_table
 from story import equal, eventually
 
 # The groups that can get members, and their directories in .state/groups.
@@ -78,12 +78,13 @@ def assignment(member):
 class Coordinator:
     """Of a real Kafka."""
 
-    def __init__(self, port):
-        self.port = port
+    def __init__(self, connect):
+        self.connect = connect
 
     def ask(self, api, version, client_id=None, **fields):
         """Each request has its own connection, because a JoinGroup blocks one until all members have joined."""
-        broker = Broker(self.port, client_id=client_id, messages=MESSAGES | MEMBER_MESSAGES)
+        broker = self.connect()
+        broker.client_id, broker.messages = client_id, MESSAGES | MEMBER_MESSAGES
         with contextlib.closing(broker.socket):
             return broker.ask(api, version, **fields)
 

@@ -92,7 +92,7 @@ class Mounted:
         return (self.root / path).exists()
 
     def address(self, broker, listener='PLAINTEXT'):
-        return find(rf'{listener}://(\S+)', ' '.join(json.loads(self.read(f'brokers/ids/{broker}'))['endpoints']))
+        return find(rf'\b{listener}://(\S+)', ' '.join(json.loads(self.read(f'brokers/ids/{broker}'))['endpoints']))
 
     # ---- shell commands, run in the mount's root; $W is a scratch directory ----
 
