@@ -106,7 +106,7 @@ GArray *server_requests(void)
     GArray *all = g_array_new(FALSE, FALSE, sizeof(struct served_request));
     for (size_t i = 0; i < G_N_ELEMENTS(apis); i++)
         g_array_append_vals(all,
-                &(struct served_request){unsupported_api_name(apis[i].request->number),
+                &(struct served_request){kafka_api_names[apis[i].request->number],
                         subjects_can_name(apis[i].request->body, -1, KIND_TOPIC),
                         subjects_can_name(apis[i].request->body, -1, KIND_GROUP)},
                 1);

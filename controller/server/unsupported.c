@@ -2,11 +2,6 @@
 #include <string.h>
 #include "controller/server/call.h"
 
-const char *unsupported_api_name(int16_t key)
-{
-    return key >= 0 && key < N_API_KEYS ? kafka_api_names[key] : NULL;
-}
-
 /* A place for a new line in this row; NULL: the journal holds the same line, or too many. */
 static struct unsupported_line *find_place(struct unsupported_line *row, unsigned hash, uint64_t oldest_kept)
 {

@@ -19,5 +19,3 @@ struct unsupported_log {
 void unsupported_drop(struct call *call, int err, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 /* Only logs that line. It is for a request whose connection is closed after the response. */
 void unsupported_report(const struct call *call, int err, const char *why);
-/* Returns Kafka's name of a request, or NULL if Kafka 3.9 has none with this key. */
-const char *unsupported_api_name(int16_t key);
