@@ -56,7 +56,9 @@ static unsigned ask(const struct call *call, int8_t type, const char *name, int8
 {
     if (!call->access.host)
         return ~0U;
-    const struct acl_question q = {{type, PATTERN_LITERAL, name}, call->principal, call->access.host};
+    /* The model takes a literal `*` for all names. As a prefix, it gets the ACLs of a group with just that name. */
+    const int8_t pattern = g_strcmp0(name, "*") == 0 ? PATTERN_PREFIXED : PATTERN_LITERAL;
+    const struct acl_question q = {{type, pattern, name}, call->principal, call->access.host};
     return authorizer_allowed(call->server->authorizer, &q, call->access.allows_everyone, operation, ret_deny);
 }
 

@@ -61,3 +61,9 @@ for version, expected in enumerate([[30], [], [30]]):
     row("OffsetFetch", version, offsets, codes, expected)
 row("DescribeTransactions", 0, {"TransactionalIds": ["a\udcff"]}, codes, [105])'
 }
+
+@test "an ACL for the prefix * applies to the group that is named *, and is no wildcard" {
+    mkdir -p "$M/kafka-acl-extended/prefixed/Group"
+    echo 'Allow Describe * User:*' >>"$M/kafka-acl-extended/prefixed/Group/*"
+    rows 'row("FindCoordinator", 4, {"CoordinatorKeys": ["*", "*g", "g"]}, codes, [0, 0, 30])'
+}

@@ -122,6 +122,9 @@ class AclGenerator(Generator):
         request = super().request(name)
         if name == 'DescribeUserScramCredentials':  # Kafka never responds if it denies a request whose list is null.
             request.fields['Users'] = request.fields['Users'] or []
+        elif name == 'CreateTopics':  # Only Kafka accepts such a partition, and then hides the topic's config.
+            request.fields['Topics'] = [topic for topic in request.fields['Topics']
+                                        if not any(p['BrokerIds'] in ([], [-1]) for p in topic.get('Assignments', []))]
         elif name.endswith('AlterConfigs'):  # Client metrics fail Kafka's whole request, so they are sent alone.
             resources = request.fields['Resources']
             request.fields['Resources'] = [r for r in resources if r['ResourceType'] == CLIENT_METRICS][:1] or resources
