@@ -8,6 +8,7 @@
 struct acl_model {
     /* For each type of resource, these map a name to its struct acl_file. Copies of a model share the files. */
     GTree *literal[N_RESOURCE_TYPES], *prefixed[N_RESOURCE_TYPES];
+    GHashTable *files; /* The same files as a set, which finds one resource faster. A file begins with its resource. */
     uint64_t prefix_lengths; /* It has length_bit() of each prefix, so that most parts of a name need no lookup. */
     bool has_networks, networks_match;
     unsigned cluster_operations; /* The operations that Kafka checks on Cluster, or 0 if none counts for topics. */
@@ -55,9 +56,21 @@ static int compare_principals(const void *a, const void *b)
     return strcmp(((const struct acl *)a)->principal, ((const struct acl *)b)->principal);
 }
 
+static guint hash_resource(const void *r)
+{
+    return g_str_hash(((const struct acl_resource *)r)->name);
+}
+
+static gboolean is_same_resource(const void *pa, const void *pb)
+{
+    const struct acl_resource *a = pa, *b = pb;
+    return a->type == b->type && a->pattern == b->pattern && strcmp(a->name, b->name) == 0;
+}
+
 AclModel *acl_model_new(void)
 {
     AclModel *m = g_new0(AclModel, 1);
+    m->files = g_hash_table_new(hash_resource, is_same_resource);
     for (int type = 0; type < N_RESOURCE_TYPES; type++) {
         m->literal[type] = g_tree_new_full(compare_names, NULL, NULL, file_unref);
         m->prefixed[type] = g_tree_new_full(compare_names, NULL, NULL, file_unref);
@@ -65,9 +78,16 @@ AclModel *acl_model_new(void)
     return m;
 }
 
-static gboolean share_file(void *name, void *file, void *tree)
+static GTree *tree_of(const AclModel *m, const struct acl_resource *r)
 {
-    g_tree_insert(tree, name, g_rc_box_acquire(file));
+    return r->pattern == PATTERN_PREFIXED ? m->prefixed[r->type] : m->literal[r->type];
+}
+
+static gboolean share_file(void *name, void *file, void *model)
+{
+    AclModel *m = model;
+    g_hash_table_add(m->files, file);
+    g_tree_insert(tree_of(m, file), name, g_rc_box_acquire(file));
     return FALSE;
 }
 
@@ -75,8 +95,8 @@ AclModel *acl_model_copy(const AclModel *m)
 {
     AclModel *copy = acl_model_new();
     for (int type = 0; type < N_RESOURCE_TYPES; type++) {
-        g_tree_foreach(m->literal[type], share_file, copy->literal[type]);
-        g_tree_foreach(m->prefixed[type], share_file, copy->prefixed[type]);
+        g_tree_foreach(m->literal[type], share_file, copy);
+        g_tree_foreach(m->prefixed[type], share_file, copy);
     }
     copy->prefix_lengths = m->prefix_lengths;
     copy->has_networks = m->has_networks;
@@ -91,12 +111,14 @@ void acl_model_free(AclModel *m)
         g_tree_unref(m->literal[type]);
         g_tree_unref(m->prefixed[type]);
     }
+    g_hash_table_unref(m->files);
     g_free(m);
 }
 
 void acl_model_put(AclModel *m, const struct acl_resource *r, const char *path, const GArray *acls)
 {
-    GTree *tree = r->pattern == PATTERN_PREFIXED ? m->prefixed[r->type] : m->literal[r->type];
+    GTree *tree = tree_of(m, r);
+    g_hash_table_remove(m->files, r);
     if (!acls || acls->len == 0) {
         g_tree_remove(tree, r->name);
         return;
@@ -114,6 +136,7 @@ void acl_model_put(AclModel *m, const struct acl_resource *r, const char *path, 
     g_array_sort(file->acls, compare_principals);
     if (r->pattern == PATTERN_PREFIXED)
         m->prefix_lengths |= length_bit(strlen(r->name));
+    g_hash_table_add(m->files, file);
     g_tree_replace(tree, (char *)file->resource.name, file);
 }
 
@@ -151,9 +174,9 @@ bool acl_resource_is_pattern(const struct acl_resource *r)
     return r->pattern == PATTERN_PREFIXED || is_wildcard(r);
 }
 
-static void add_file(GPtrArray *files, GTree *tree, const char *name)
+static void add_file(GPtrArray *files, const AclModel *m, int8_t type, int8_t pattern, const char *name)
 {
-    struct acl_file *file = g_tree_lookup(tree, name);
+    struct acl_file *file = g_hash_table_lookup(m->files, &(struct acl_resource){type, pattern, name});
     if (file)
         g_ptr_array_add(files, file);
 }
@@ -166,10 +189,9 @@ static void add_narrower_files(GPtrArray *files, GTree *tree, const struct acl_r
         struct acl_file *file = g_tree_node_value(node);
         if (!g_str_has_prefix(file->resource.name, prefix))
             break;
-        bool is_same = file->resource.pattern == r->pattern && strcmp(file->resource.name, r->name) == 0;
         /* No topic has a * in its name, so a file such as pay.* applies to none. */
         bool is_impossible = r->type == ACL_RESOURCE_TOPIC && strchr(file->resource.name, '*');
-        if (!is_same && !is_impossible && !is_wildcard(&file->resource))
+        if (!is_same_resource(&file->resource, r) && !is_impossible && !is_wildcard(&file->resource))
             g_ptr_array_add(files, file);
     }
 }
@@ -179,14 +201,14 @@ static GPtrArray *covering_files(const AclModel *m, const struct acl_resource *r
 {
     GPtrArray *files = g_ptr_array_new();
     if (!acl_resource_is_pattern(r))
-        add_file(files, m->literal[r->type], r->name);
+        add_file(files, m, r->type, PATTERN_LITERAL, r->name);
     g_autofree char *prefix = g_strdup(is_wildcard(r) ? "" : r->name);
     for (size_t len = strlen(prefix); len > 0; len--) {
         prefix[len] = '\0';
         if (m->prefix_lengths & length_bit(len))
-            add_file(files, m->prefixed[r->type], prefix);
+            add_file(files, m, r->type, PATTERN_PREFIXED, prefix);
     }
-    add_file(files, m->literal[r->type], ANY_NAME);
+    add_file(files, m, r->type, PATTERN_LITERAL, ANY_NAME);
     return files;
 }
 
