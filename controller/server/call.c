@@ -12,7 +12,7 @@ void call_free(struct call *call)
         g_string_free(call->access.denials, TRUE);
     connection_unref(call->connection);
     g_ptr_array_unref(call->topics);
-    g_hash_table_unref(call->seen);
+    g_clear_pointer(&call->seen, g_hash_table_unref);
     broker_metadata_free(call->metadata);
     broker_configs_free(call->configs);
     g_clear_pointer(&call->broker_choice->brokers, g_array_unref);
@@ -28,7 +28,6 @@ struct call *call_new(struct server *s, struct connection *c, struct wire_reader
     call->memory = arena_new();
     call->broker_choice = arena_alloc(call->memory, sizeof *call->broker_choice);
     call->topics = g_ptr_array_new();
-    call->seen = g_hash_table_new(g_str_hash, g_str_equal);
     if (!request_header_read(&call->header, in, call->memory))
         call->header.key = -1;
     return call;
@@ -62,11 +61,12 @@ void call_add_ids(const struct call *call, void *array, const struct broker_ids 
 
 unsigned call_counted(const struct call *call, const char *key)
 {
-    return GPOINTER_TO_UINT(g_hash_table_lookup(call->seen, key));
+    return call->seen ? GPOINTER_TO_UINT(g_hash_table_lookup(call->seen, key)) : 0;
 }
 
 static unsigned set_count(struct call *call, const char *key, unsigned n)
 {
+    call->seen = call->seen ? call->seen : g_hash_table_new(g_str_hash, g_str_equal);
     g_hash_table_insert(call->seen, (void *)call_text(call, key), GUINT_TO_POINTER(n));
     return n;
 }

@@ -335,6 +335,10 @@ static void close_connections(struct network *n, const GPtrArray *listeners)
 static void run_posted(struct network *n)
 {
     pthread_mutex_lock(&n->lock);
+    if (n->posted->len == 0 && n->closed->len == 0 && !n->ended) {
+        pthread_mutex_unlock(&n->lock);
+        return;
+    }
     g_autoptr(GArray) posted = n->posted;
     g_autoptr(GPtrArray) closed = n->closed;
     bool ended = n->ended;
@@ -352,10 +356,8 @@ static void run_posted(struct network *n)
 
 static void dispatch(struct network *n, const struct epoll_event *ev)
 {
-    eventfd_t count;
     switch (*(enum source_type *)ev->data.ptr) {
-    case SOURCE_WAKE:
-        eventfd_read(n->event_fd, &count);
+    case SOURCE_WAKE: /* It is edge-triggered, so it need not be read. */
         break;
     case SOURCE_LISTENER:
         on_listener(n, ev->data.ptr);
@@ -488,7 +490,7 @@ struct network *network_new(const struct network_config *config)
 
 int network_start(struct network *n)
 {
-    struct epoll_event ev = {.events = EPOLLIN, .data.ptr = &n->wake};
+    struct epoll_event ev = {.events = EPOLLIN | EPOLLET, .data.ptr = &n->wake};
     n->epoll_fd = epoll_create1(EPOLL_CLOEXEC);
     n->event_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     if (n->epoll_fd < 0 || n->event_fd < 0 || epoll_ctl(n->epoll_fd, EPOLL_CTL_ADD, n->event_fd, &ev) < 0)

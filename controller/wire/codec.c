@@ -224,19 +224,36 @@ void *wire_decode(const struct wire_message *message, int version, struct wire_r
 
 /* ---- writing ---- */
 
+enum { USUAL_GROWTH = 400 };
+
 struct encoder {
     GByteArray *out;
+    guint len; /* The bytes in use. `out` is longer meanwhile, because a call of GLib for each field is slow. */
     int version;
     bool flexible;
-    int16_t *first_error;
+    int16_t first_error;
 };
 
-static void write_struct(const struct encoder *e, const struct wire_struct *s, const void *body);
+static void write_struct(struct encoder *e, const struct wire_struct *s, const void *body);
 
 void wire_write_int(GByteArray *out, int64_t value, unsigned size)
 {
     uint64_t big = GUINT64_TO_BE((uint64_t)value);
     g_byte_array_append(out, (const uint8_t *)&big + sizeof big - size, size);
+}
+
+static inline void write_bytes(struct encoder *e, const void *data, size_t n)
+{
+    if (e->len + n > e->out->len)
+        g_byte_array_set_size(e->out, (guint)(e->len + n + USUAL_GROWTH));
+    memcpy(e->out->data + e->len, data, n);
+    e->len += (guint)n;
+}
+
+static inline void write_int(struct encoder *e, int64_t value, unsigned size)
+{
+    uint64_t big = GUINT64_TO_BE((uint64_t)value);
+    write_bytes(e, (const uint8_t *)&big + sizeof big - size, size);
 }
 
 static size_t put_uvarint(uint8_t *ret, uint32_t value)
@@ -248,23 +265,23 @@ static size_t put_uvarint(uint8_t *ret, uint32_t value)
     return n;
 }
 
-static void write_uvarint(GByteArray *out, uint32_t value)
+static void write_uvarint(struct encoder *e, uint32_t value)
 {
     uint8_t bytes[5];
-    g_byte_array_append(out, bytes, (guint)put_uvarint(bytes, value));
+    write_bytes(e, bytes, put_uvarint(bytes, value));
 }
 
 /* -1: null, or empty if there is no null. */
-static void write_length(const struct encoder *e, int64_t len, unsigned size, bool nullable)
+static void write_length(struct encoder *e, int64_t len, unsigned size, bool nullable)
 {
     len = MAX(len, nullable ? -1 : 0);
     if (e->flexible)
-        write_uvarint(e->out, (uint32_t)(len + 1));
+        write_uvarint(e, (uint32_t)(len + 1));
     else
-        wire_write_int(e->out, len, size);
+        write_int(e, len, size);
 }
 
-static void write_string(const struct encoder *e, const char *text, bool nullable)
+static void write_string(struct encoder *e, const char *text, bool nullable)
 {
     if (!text) {
         write_length(e, -1, 2, nullable);
@@ -275,13 +292,13 @@ static void write_string(const struct encoder *e, const char *text, bool nullabl
         len--;
     write_length(e, (int64_t)len, 2, nullable);
     for (const char *nul; (nul = strstr(text, TEXT_NUL)); text = nul + 2) {
-        g_byte_array_append(e->out, (const uint8_t *)text, (guint)(nul - text));
-        wire_write_int(e->out, 0, 1);
+        write_bytes(e, text, (size_t)(nul - text));
+        write_int(e, 0, 1);
     }
-    g_byte_array_append(e->out, (const uint8_t *)text, (guint)strlen(text));
+    write_bytes(e, text, strlen(text));
 }
 
-static void write_value(const struct encoder *e, const struct wire_field *f, bool nullable, const void *value)
+static void write_value(struct encoder *e, const struct wire_field *f, bool nullable, const void *value)
 {
     switch (f->type) {
     case WIRE_STRUCT:
@@ -291,27 +308,27 @@ static void write_value(const struct encoder *e, const struct wire_field *f, boo
         write_string(e, *(const char *const *)value, nullable);
         break;
     case WIRE_UUID:
-        g_byte_array_append(e->out, value, sizeof(struct wire_uuid));
+        write_bytes(e, value, sizeof(struct wire_uuid));
         break;
     case WIRE_INT16:
     case WIRE_UINT16:
-        if (f->role == ROLE_ERROR && *e->first_error == 0)
-            *e->first_error = *(const int16_t *)value;
-        wire_write_int(e->out, *(const int16_t *)value, 2);
+        if (f->role == ROLE_ERROR && e->first_error == 0)
+            e->first_error = *(const int16_t *)value;
+        write_int(e, *(const int16_t *)value, 2);
         break;
     case WIRE_INT32:
-        wire_write_int(e->out, *(const int32_t *)value, 4);
+        write_int(e, *(const int32_t *)value, 4);
         break;
     case WIRE_INT64:
     case WIRE_FLOAT64:
-        wire_write_int(e->out, *(const int64_t *)value, 8);
+        write_int(e, *(const int64_t *)value, 8);
         break;
     default:
-        wire_write_int(e->out, *(const int8_t *)value, 1);
+        write_int(e, *(const int8_t *)value, 1);
     }
 }
 
-static void write_field(const struct encoder *e, const struct wire_field *f, const void *value)
+static void write_field(struct encoder *e, const struct wire_field *f, const void *value)
 {
     bool nullable = wire_has(f->nullable, e->version);
     if (f->array) {
@@ -322,7 +339,7 @@ static void write_field(const struct encoder *e, const struct wire_field *f, con
     } else if (f->pointer) {
         const void *body = *(const void *const *)value;
         if (nullable)
-            wire_write_int(e->out, body ? 1 : -1, 1);
+            write_int(e, body ? 1 : -1, 1);
         if (body || !nullable)
             write_struct(e, f->of, body ? body : f->of->defaults);
     } else {
@@ -353,19 +370,19 @@ bool wire_is_set(const struct wire_struct *s, const struct wire_field *f, const 
     return !is_default(f, (const char *)body + f->offset, (const char *)s->defaults + f->offset);
 }
 
-static void write_tagged(const struct encoder *e, const struct wire_field *f, const void *value)
+static void write_tagged(struct encoder *e, const struct wire_field *f, const void *value)
 {
-    write_uvarint(e->out, (uint32_t)f->tag);
-    guint start = e->out->len;
+    write_uvarint(e, (uint32_t)f->tag);
+    guint start = e->len;
     write_field(e, f, value);
     uint8_t size[5]; /* it is known now, and belongs in front */
-    guint len = e->out->len - start, n = (guint)put_uvarint(size, len);
-    g_byte_array_set_size(e->out, start + len + n);
+    guint len = e->len - start, n = (guint)put_uvarint(size, len);
+    write_bytes(e, size, n);
     memmove(e->out->data + start + n, e->out->data + start, len);
     memcpy(e->out->data + start, size, n);
 }
 
-static void write_struct(const struct encoder *e, const struct wire_struct *s, const void *body)
+static void write_struct(struct encoder *e, const struct wire_struct *s, const void *body)
 {
     const struct wire_field *f = s->fields, *end = f + s->n_fields, *tagged;
     for (; f < end && f->tag < 0; f++) {
@@ -377,7 +394,7 @@ static void write_struct(const struct encoder *e, const struct wire_struct *s, c
     uint32_t n = 0;
     for (tagged = f; f < end; f++)
         n += wire_has(f->versions, e->version) && wire_is_set(s, f, body);
-    write_uvarint(e->out, n);
+    write_uvarint(e, n);
     for (f = tagged; f < end; f++) {
         if (wire_has(f->versions, e->version) && wire_is_set(s, f, body))
             write_tagged(e, f, (const char *)body + f->offset);
@@ -387,10 +404,10 @@ static void write_struct(const struct encoder *e, const struct wire_struct *s, c
 int16_t wire_encode(const struct wire_message *message, int version, const void *body, GByteArray *out)
 {
     assert(wire_has(message->versions, version));
-    int16_t first_error = 0;
-    const struct encoder e = {out, version, wire_has(message->flexible, version), &first_error};
+    struct encoder e = {out, out->len, version, wire_has(message->flexible, version), 0};
     write_struct(&e, message->body, body);
-    return first_error;
+    g_byte_array_set_size(out, e.len);
+    return e.first_error;
 }
 
 int32_t wire_values(const struct wire_field *f, int version, const void *body, char **ret_first)
