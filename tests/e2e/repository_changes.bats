@@ -342,3 +342,27 @@ during_first_request() {
     grow write 4
     says 'Kafka Streams reads orders, as mapper'
 }
+
+# apply_while_denied [CONDITION]: the brokers deny DescribeAcls from the moment at which they have stored the new Deny.
+apply_while_denied() {
+    local pid
+    review || true
+    echo 'CreateAcls hold applied' >"$H/.state/faults"
+    apply 2>reasons 3>&- &
+    pid=$!
+    until_says '* # hits 1' cat "$H/.state/faults"
+    echo "DescribeAcls error=CLUSTER_AUTHORIZATION_FAILED ${1-}" >"$H/.state/faults"
+    status=0
+    wait $pid || status=$?
+}
+
+# bats test_tags=slow
+@test "--apply outlasts the denial of a broker that has applied only a part of the ACLs, but not a lasting one" {
+    acl "$ACLS/Topic/orders" Allow:anna Allow:bert Deny:eve Deny:mallory
+    apply_while_denied count=2
+    is "$status $(sed 's/.* # //' "$H/.state/faults")" '0 hits 2'
+    acl "$ACLS/Topic/orders" Allow:anna Allow:bert Allow:carl Deny:eve Deny:mallory Deny:trudy
+    apply_while_denied
+    is "$status" 2
+    grep 'does not show.*CLUSTER_AUTHORIZATION_FAILED' reasons
+}

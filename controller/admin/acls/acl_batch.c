@@ -302,11 +302,12 @@ static bool shows_steps(const struct admin *a, const struct DescribeAclsResponse
     return true;
 }
 
-/* Polls until the broker lists the changes, because Kafka does not report when a broker has applied them. */
+/* Polls until the broker lists the changes, because Kafka does not report when a broker has applied them. A broker
+ * applies the entries of a request one by one, so it can deny their author for a moment. */
 static char *await_broker(const struct admin *a, int32_t broker, const GPtrArray *steps)
 {
-    enum { SHOW_MS = 10000, MAX_PAUSE_US = 500000 };
-    int64_t end_ms = monotonic_ms() + SHOW_MS;
+    enum { SHOW_MS = 10000, DENIED_MS = 1000, MAX_PAUSE_US = 500000 };
+    int64_t start_ms = monotonic_ms();
     for (gulong pause_us = 1000;; pause_us = MIN(pause_us * 2, MAX_PAUSE_US)) {
         g_autoptr(Request) r = request_new(&DescribeAclsRequest_message, WITH_PATTERN_TYPES);
         *(struct DescribeAclsRequest *)r->body = (struct DescribeAclsRequest){.ResourceTypeFilter = ACL_ANY,
@@ -317,7 +318,7 @@ static char *await_broker(const struct admin *a, int32_t broker, const GPtrArray
         const struct DescribeAclsResponse *response = request_wait(r);
         if (response && request_check(r, response->ErrorCode, NULL) == 0 && shows_steps(a, response, steps))
             return NULL;
-        if (r->err == EACCES || monotonic_ms() >= end_ms)
+        if (monotonic_ms() - start_ms >= (r->err == EACCES ? DENIED_MS : SHOW_MS))
             return g_strdup_printf("the cluster has accepted ACLs that broker %d does not show, so later steps could "
                                    "grant too much: %s",
                     broker, r->why ? r->why : "the broker is behind, or another client has changed them again");
