@@ -91,7 +91,8 @@ assert outcome(b, "CreateAcls", 3, Creations=[acl]) == [0]'
     start
     stop_kafkafs
     "$KAFKAFS" --clone "$C" "$W/clone"
-    C=$W/clone
+    mv "$C" "$W/original"
+    mv "$W/clone" "$C"
     use_free_ports "$C"
     echo super.users=User:root >>"$C/server-3.properties"
     start_kafkafs
@@ -103,7 +104,7 @@ assert outcome(b, "CreateAcls", 3, Creations=[acl]) == [0]'
 @test "with -o guard, the first ACL is said to have no effect only if the brokers have no authorizer" {
     local warned=()
     for class in '' kafka.security.authorizer.AclAuthorizer; do
-        rm -rf "$C/metadata" "$D"/*/*
+        rm -rf "$C/metadata" "${D:?}"/*/*
         echo "authorizer.class.name=$class" | tee -a "$C"/*.properties
         start_kafkafs -o guard
         mkdir -p "$M/kafka-acl/Topic"
