@@ -13,15 +13,20 @@
 /* ---- all groups ---- */
 
 /* Adds the groups that mkdir has made, and forgets those of them that the cluster now lists. If the list may be
- * incomplete, it adds none, because the cluster may have them by now. */
+ * incomplete, it adds none, because the cluster may have them by now. `wanted` is as for list_groups(). */
 static void list_with_new_groups(struct query *q, const char *wanted, group_list *groups)
 {
     struct readers *readers = q->readers;
+    g_autofree char *wanted_id = wanted ? group_id_of(wanted) : NULL;
+    g_autoptr(GList) ids = NULL;
     q->reader->list_groups(q, wanted, groups);
     pthread_mutex_lock(&readers->lock);
     WIRE_FOREACH (g, *groups)
         g_hash_table_remove(readers->new_groups, g->id);
-    g_autoptr(GList) ids = q->failure.err == 0 ? g_hash_table_get_keys(readers->new_groups) : NULL;
+    if (q->failure.err == 0 && !wanted)
+        ids = g_hash_table_get_keys(readers->new_groups);
+    else if (q->failure.err == 0 && wanted_id && g_hash_table_contains(readers->new_groups, wanted_id))
+        ids = g_list_prepend(NULL, wanted_id);
     for (const GList *id = ids; id; id = id->next) {
         struct group *g = groups_add(q->memory, groups, id->data);
         g->is_new = true;

@@ -4,7 +4,10 @@
 
 void hosted_list_groups(struct query *q, const char *wanted, group_list *groups)
 {
-    *groups = stored_groups_list(q->tree, q->memory);
+    g_autofree char *id = wanted ? group_id_of(wanted) : NULL; /* A shortened name does not tell its id. */
+    *groups = id ? (group_list){0} : stored_groups_list(q->tree, q->memory);
+    if (id && stored_group_exists(q->tree, id))
+        groups_add(q->memory, groups, id);
 }
 
 void hosted_describe_groups(struct query *q, group_list *groups, bool offsets)

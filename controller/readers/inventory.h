@@ -103,8 +103,8 @@ struct cluster_reader {
      * remain of this broker's partitions. Call it after `logs`. It need not read a value that is already known. */
     void (*min_isr)(struct query *q, struct inventory *v, int32_t without);
 
-    /* Sets `groups`. If some may be missing, it fails the query, and `groups` has those that were found. It stops
-     * retrying once it has found the group with the file name `wanted`, which may be NULL. */
+    /* Sets `groups`. If some may be missing, it fails the query, and `groups` has those that were found. If
+     * `wanted` is not NULL, only the group with that file name matters, and the others may be left out. */
     void (*list_groups)(struct query *q, const char *wanted, group_list *groups);
     /* Reads the groups' states and members and, if `offsets` is set, their committed offsets. The live reader does
      * nothing once the query has failed. */
