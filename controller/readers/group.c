@@ -1,7 +1,6 @@
 #include "controller/readers/group.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 #include "controller/wire/messages.h"
 #include "fs/base/text.h"
@@ -149,15 +148,9 @@ static int compare_partitions(const void *a, const void *b)
     return order != 0 ? order : (x->partition > y->partition) - (x->partition < y->partition);
 }
 
-static void sort_partitions(const group_partitions *list)
-{
-    if (list->n > 1)
-        qsort(list->items, (size_t)list->n, sizeof *list->items, compare_partitions);
-}
-
 void group_sort_offsets(const struct group *g)
 {
-    sort_partitions(&g->offsets);
+    WIRE_SORT(g->offsets, compare_partitions);
 }
 
 void group_merge_assignments(struct arena *memory, struct group *g)
@@ -167,7 +160,7 @@ void group_merge_assignments(struct arena *memory, struct group *g)
             group_partitions_add(memory, &g->offsets, p->topic, p->partition);
         }
     }
-    sort_partitions(&g->offsets);
+    group_sort_offsets(g);
     int32_t kept = 0;
     WIRE_FOREACH (p, g->offsets) {
         if (kept == 0 || compare_partitions(&g->offsets.items[kept - 1], p) != 0)
@@ -184,16 +177,15 @@ void group_merge_assignments(struct arena *memory, struct group *g)
 struct group_partition *group_find_offset(const struct group *g, const char *topic, int32_t partition)
 {
     const struct group_partition key = {.topic = topic, .partition = partition};
-    return g->offsets.n > 0 ? bsearch(&key, g->offsets.items, (size_t)g->offsets.n, sizeof key, compare_partitions)
-                            : NULL;
+    return WIRE_SEARCH(g->offsets, &key, compare_partitions);
 }
 
-struct group_member *group_find_member(const group_members *members, const char *id)
+GHashTable *group_index_members(const group_members *members)
 {
+    GHashTable *by_id = g_hash_table_new(g_str_hash, g_str_equal);
     WIRE_FOREACH (m, *members)
-        if (strcmp(m->id, id) == 0)
-            return m;
-    return NULL;
+        g_hash_table_insert(by_id, (char *)m->id, m);
+    return by_id;
 }
 
 bool group_partition_is_processed(const struct group_partition *p)
@@ -210,13 +202,12 @@ static int compare_members(const void *a, const void *b)
 
 void group_append_members(const struct group *g, GString *out)
 {
-    if (g->members.n > 1)
-        qsort(g->members.items, (size_t)g->members.n, sizeof *g->members.items, compare_members);
+    WIRE_SORT(g->members, compare_members);
     WIRE_FOREACH (m, g->members) {
         append_field(out, m->id, " ");
         append_field(out, m->client, " ");
         append_field(out, m->host, m->assigned.n > 0 ? " " : " -\n");
-        sort_partitions(&m->assigned);
+        WIRE_SORT(m->assigned, compare_partitions);
         for (int32_t k = 0; k < m->assigned.n; k++) {
             append_field(out, m->assigned.items[k].topic, "-");
             append_number(out, m->assigned.items[k].partition, k + 1 < m->assigned.n ? "," : "\n");

@@ -92,8 +92,8 @@ void group_merge_assignments(struct arena *memory, struct group *g);
 void group_sort_offsets(const struct group *g);
 struct group_partition *group_find_offset(const struct group *g, const char *topic, int32_t partition);
 
-/* Returns NULL if there is no such member. */
-struct group_member *group_find_member(const group_members *members, const char *id);
+/* Returns a table from each id to the last member that has it. The table points into the list. */
+GHashTable *group_index_members(const group_members *members);
 
 /* Returns whether a share group has processed all messages of the partition. Its start offset can be behind the end
  * even then. */

@@ -136,23 +136,26 @@ static void read_registrations(struct mirror *tree, struct arena *memory, struct
     }
 }
 
-/* An owner is a consumer, or one of its threads: the consumer's name, a dash and a number. */
-static void add_owner(struct arena *memory, struct group *g, const struct group_partition *p, const char *owner)
+/* An owner is a consumer, or one of its threads: the consumer's name, a dash and a number. `places` maps the name of
+ * each member's znode to its index plus one. */
+static struct group_member *find_owner(struct arena *memory, struct group *g, GHashTable *places, const char *owner)
 {
     const char *dash = strrchr(owner, '-');
     g_autofree char *consumer = g_strndup(owner, dash ? (gsize)(dash - owner) : 0);
-    struct group_member *found = NULL;
-    WIRE_FOREACH (m, g->members)
-        if (strcmp(m->znode, owner) == 0 || (!found && strcmp(m->znode, consumer) == 0))
-            found = m;
-    if (!found)
-        found = add_member(memory, g, owner, NULL);
-    *wire_add(memory, found->assigned) = *p;
+    int place = GPOINTER_TO_INT(g_hash_table_lookup(places, owner) ?: g_hash_table_lookup(places, consumer));
+    if (place > 0)
+        return &g->members.items[place - 1];
+    struct group_member *m = add_member(memory, g, owner, NULL);
+    g_hash_table_insert(places, (char *)m->znode, GINT_TO_POINTER(g->members.n));
+    return m;
 }
 
 void stored_group_read_members(struct mirror *tree, struct arena *memory, struct group *g)
 {
     read_registrations(tree, memory, g);
+    g_autoptr(GHashTable) places = g_hash_table_new(g_str_hash, g_str_equal);
+    for (int32_t k = 0; k < g->members.n; k++)
+        g_hash_table_insert(places, (char *)g->members.items[k].znode, GINT_TO_POINTER(k + 1));
     const group_partitions owned = list_partitions(tree, memory, g->id, OWNERS);
     WIRE_FOREACH (p, owned) {
         g_autofree char *path = partition_path(g->id, OWNERS, p->topic, p->partition);
@@ -160,7 +163,8 @@ void stored_group_read_members(struct mirror *tree, struct arena *memory, struct
         if (mirror_get(tree, path, &data, NULL) != ZOK)
             continue;
         g_autofree char *owner = stripped(data);
-        add_owner(memory, g, p, owner);
+        struct group_member *m = find_owner(memory, g, places, owner);
+        *wire_add(memory, m->assigned) = *p;
     }
     g->state = g->members.n > 0 ? "Stable" : "Empty";
 }
@@ -250,11 +254,12 @@ static struct bytes *encode_registration(const struct group_member *m)
     g_autoptr(cJSON) registration = cJSON_CreateObject();
     cJSON_AddNumberToObject(registration, "version", 1);
     cJSON *subscription = cJSON_AddObjectToObject(registration, "subscription");
+    g_autoptr(GHashTable) seen = g_hash_table_new(g_str_hash, g_str_equal);
     WIRE_FOREACH (p, m->assigned)
-        if (!cJSON_GetObjectItemCaseSensitive(subscription, p->topic))
+        if (g_hash_table_add(seen, (char *)p->topic))
             cJSON_AddNumberToObject(subscription, p->topic, 1);
     WIRE_FOREACH (topic, m->subscribed)
-        if (!cJSON_GetObjectItemCaseSensitive(subscription, *topic))
+        if (g_hash_table_add(seen, (char *)*topic))
             cJSON_AddNumberToObject(subscription, *topic, 1);
     add_encoded(registration, "member", m->id);
     add_encoded(registration, "client", m->client);
@@ -292,8 +297,9 @@ void stored_member_znodes(const char *id, const struct group_member *m,
 
 void stored_members_put(struct tree_edit *e, const struct group *g, const group_members *members)
 {
+    g_autoptr(GHashTable) replaced = group_index_members(members);
     WIRE_FOREACH (old, g->members)
-        if (group_find_member(members, old->id))
+        if (g_hash_table_contains(replaced, old->id))
             remove_member(e, g->id, old);
     WIRE_FOREACH (m, *members)
         stored_member_znodes(g->id, m, put_in_edit, e);

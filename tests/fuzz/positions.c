@@ -46,9 +46,10 @@ static void check_members(struct arena *memory, const char *text)
     struct member_lines lines;
     bool valid = member_lines_parse(memory, text, &lines, &why);
     FUZZ_CHECK(valid == !why);
+    g_autoptr(GHashTable) by_id = group_index_members(&lines.members);
     for (int32_t k = 0; valid && k < lines.members.n; k++) {
         const struct group_member *m = &lines.members.items[k];
-        FUZZ_CHECK(group_find_member(&lines.members, m->id) == m);
+        FUZZ_CHECK(g_hash_table_lookup(by_id, m->id) == m);
         WIRE_FOREACH (p, m->assigned)
             FUZZ_CHECK(!topic_name_why_bad(p->topic) && p->partition >= ALL_PARTITIONS);
     }

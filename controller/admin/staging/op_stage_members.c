@@ -27,40 +27,43 @@ static const char *member_line(struct query *q, struct group_member *m)
 
 /* Adds the partitions that `p` names, which must exist. A typo would otherwise stage a member that consumes nothing,
  * and a test that relies on that member would prove nothing. */
-static void add_existing_partitions(struct query *q, const struct group_partition *p, group_partitions *list)
+static void add_existing_partitions(
+        struct query *q, GHashTable *topics, const struct group_partition *p, group_partitions *list)
 {
-    g_autoptr(TopicAssignment) t = topic_assignment_read(q->tree, p->topic, NULL);
+    const struct topic_assignment *t = topic_cache_topic(topics, q->tree, p->topic);
     if (!lookup_topic_exists(q->tree, p->topic))
         query_fail(q, ENOENT, "topic %s does not exist", p->topic);
     else if (!t || t->partitions->len == 0)
         query_fail(q, ENOENT, "topic %s has no partitions yet", p->topic);
-    else if (p->partition != ALL_PARTITIONS && !topic_assignment_find(t, p->partition))
+    else if (p->partition == ALL_PARTITIONS)
+        for (guint k = 0; k < t->partitions->len; k++)
+            group_partitions_add(
+                    q->memory, list, p->topic, g_array_index(t->partitions, struct partition_assignment, k).partition);
+    else if (topic_assignment_find(t, p->partition))
+        group_partitions_add(q->memory, list, p->topic, p->partition);
+    else
         query_fail(q, ENOENT, "topic %s has no partition %d", p->topic, p->partition);
-    for (guint k = 0; t && k < t->partitions->len; k++) {
-        int32_t partition = g_array_index(t->partitions, struct partition_assignment, k).partition;
-        if (p->partition == ALL_PARTITIONS || p->partition == partition)
-            group_partitions_add(q->memory, list, p->topic, partition);
-    }
 }
 
-static void add_change(struct staging *s, const struct group_member *m)
+static void add_change(struct staging *s, GHashTable *topics, const struct group_member *m)
 {
     struct group_member *changed = wire_add(s->query->memory, s->changed);
     *changed = (struct group_member){.id = m->id, .client = m->client, .host = m->host};
     WIRE_FOREACH (p, m->assigned)
-        add_existing_partitions(s->query, p, &changed->assigned);
+        add_existing_partitions(s->query, topics, p, &changed->assigned);
 }
 
 /* Collects the members to store in `s->changed`. It skips the unchanged lines before the first change, so that the file
  * can be written back even after one of its topics has been deleted. */
 static void find_changes(struct staging *s, const struct group *g)
 {
+    g_autoptr(GHashTable) stored = group_index_members(&g->members), topics = topic_cache_new();
     WIRE_FOREACH (m, s->lines.members) {
-        struct group_member *old = s->lines.removes_all ? NULL : group_find_member(&g->members, m->id);
+        struct group_member *old = s->lines.removes_all ? NULL : g_hash_table_lookup(stored, m->id);
         bool is_unchanged = old && strcmp(member_line(s->query, old), member_line(s->query, m)) == 0;
         /* Keep an unchanged line after a changed one, because it can take a partition back from another member. */
         if (!is_unchanged || s->changed.n > 0)
-            add_change(s, m);
+            add_change(s, topics, m);
     }
 }
 

@@ -189,16 +189,6 @@ static bool parse_assignment(
     return true;
 }
 
-static void replace_member(struct arena *memory, group_members *members, const struct group_member *m)
-{
-    int32_t kept = 0;
-    WIRE_FOREACH (earlier, *members)
-        if (strcmp(earlier->id, m->id) != 0)
-            members->items[kept++] = *earlier;
-    members->n = kept;
-    *wire_add(memory, *members) = *m;
-}
-
 static bool parse_member(struct arena *memory, const char *const *field, guint n, void *list, char **ret_why)
 {
     struct member_lines *lines = list;
@@ -216,12 +206,20 @@ static bool parse_member(struct arena *memory, const char *const *field, guint n
             !parse_text(memory, field[2], "HOST", &m.host, ret_why) ||
             !parse_assignment(memory, field + 3, count_fields(field + 3, n - 3), &m.assigned, ret_why))
         return false;
-    replace_member(memory, &lines->members, &m);
+    *wire_add(memory, lines->members) = m;
     return true;
 }
 
 bool member_lines_parse(struct arena *memory, const char *text, struct member_lines *ret, char **ret_why)
 {
     *ret = (struct member_lines){0};
-    return lines_parse(memory, text, parse_member, ret, ret_why);
+    if (!lines_parse(memory, text, parse_member, ret, ret_why))
+        return false;
+    g_autoptr(GHashTable) last_lines = group_index_members(&ret->members);
+    int32_t kept = 0;
+    WIRE_FOREACH (m, ret->members)
+        if (g_hash_table_lookup(last_lines, m->id) == m)
+            ret->members.items[kept++] = *m;
+    ret->members.n = kept;
+    return true;
 }
