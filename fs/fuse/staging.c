@@ -13,6 +13,7 @@ struct staging {
     bool uncut;               /* a document ends there, and something follows */
     struct json_pieces *json; /* has been fed a prefix of the content; NULL: to be made anew */
     size_t json_start;        /* from this offset on */
+    size_t blank_end;         /* Only a byte order mark and white space come before this offset. */
     bool takes_last_comma;
     /* to take the last change back */
     GByteArray *undo_bytes; /* what stood at undo_offset */
@@ -64,6 +65,8 @@ static int reserve(struct staging *s, size_t len)
 /* The parser cannot go back: what it has been fed must not change. */
 static void changed_from(struct staging *s, size_t offset)
 {
+    if (offset < s->blank_end)
+        s->blank_end = 0;
     if (s->json && offset < s->json_start + json_pieces_len(s->json)) {
         json_pieces_free(s->json);
         s->json = NULL;
@@ -167,12 +170,18 @@ static char *describe(const struct staging *s)
     return g_strdup_printf("line %zu, column %zu: %s", line, column, json_pieces_why(s->json));
 }
 
-bool staging_begins_object(const struct staging *s)
+/* Each write asks this, so the search goes on where the last one has ended. */
+bool staging_is_blank(struct staging *s)
 {
-    const char *p = staging_data(s) + value_start(s), *end = staging_data(s) + s->content->len;
-    while (p < end && g_ascii_isspace(*p))
-        p++;
-    return p < end && *p == '{';
+    s->blank_end = MAX(s->blank_end, encoding_mark(staging_data(s), s->content->len));
+    while (s->blank_end < s->content->len && g_ascii_isspace(s->content->data[s->blank_end]))
+        s->blank_end++;
+    return s->blank_end == s->content->len;
+}
+
+bool staging_begins_object(struct staging *s)
+{
+    return !staging_is_blank(s) && s->content->data[s->blank_end] == '{';
 }
 
 enum verdict staging_check_json(struct staging *s, char **ret_why)

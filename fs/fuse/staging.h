@@ -35,8 +35,10 @@ void staging_undo(struct staging *s);
 /* Borrowed until the next change; never NULL, not terminated. */
 const char *staging_data(const struct staging *s);
 size_t staging_len(const struct staging *s);
+/* Returns whether the content has nothing but white space, after a byte order mark. */
+bool staging_is_blank(struct staging *s);
 /* Is the first character, but for white space, a `{`? */
-bool staging_begins_object(const struct staging *s);
+bool staging_begins_object(struct staging *s);
 
 /* What the content is as JSON. The beginning of another document than an object is impossible; a whole one is left to
  * the validator. If the last write did not reach the end of the content, its writer may be about to go on, or to cut:

@@ -84,17 +84,10 @@ static size_t finished_lines(const struct staging *s, size_t added)
     return 0;
 }
 
-static bool is_blank(const char *data, size_t len)
-{
-    while (len > 0 && g_ascii_isspace(data[len - 1]))
-        len--;
-    return len == 0;
-}
-
 bool virtual_is_cleared(const struct mount *m, const struct handle *h)
 {
     return h->was_emptied && h->failed == 0 &&
-           (!h->staging || is_blank(staging_data(h->staging), staging_len(h->staging))) &&
+           (!h->staging || all_space(staging_data(h->staging), staging_len(h->staging))) &&
            policy_path_is(m->policy, h->inode->virtual_file->path, PATH_REPLACED);
 }
 
@@ -108,7 +101,7 @@ static void plan_clearing(fuse_req_t req, struct handle *h, enum answer answer)
 /* A blank first write is judged, because `echo "$UNSET"` makes one. */
 static bool is_trailing_blank(const struct handle *h, const char *data, size_t len)
 {
-    return is_blank(data, len) && h->staging && staging_len(h->staging) == 0;
+    return all_space(data, len) && h->staging && staging_len(h->staging) == 0;
 }
 
 void virtual_lines_write(fuse_req_t req, struct handle *h, const char *data, size_t len)
@@ -167,13 +160,13 @@ static bool has_number(fuse_req_t req, struct handle *h)
 {
     if (!policy_path_is(mount_of(req)->policy, h->inode->virtual_file->path, PATH_TAKES_NUMBER))
         return false;
-    return !is_blank(staging_data(h->staging), staging_len(h->staging)) && !caller_is_killed(req);
+    return !all_space(staging_data(h->staging), staging_len(h->staging)) && !caller_is_killed(req);
 }
 
 static bool has_lone_line(const struct handle *h)
 {
     return h->has_lone_line && h->staging && !staging_begins_object(h->staging) &&
-           !is_blank(staging_data(h->staging), staging_len(h->staging));
+           !all_space(staging_data(h->staging), staging_len(h->staging));
 }
 
 /* A child of the writer closes its copy of the file at any time. Several programs may write one document. */

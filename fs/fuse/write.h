@@ -41,6 +41,7 @@ void flush_at_close(fuse_req_t req, struct handle *h);
 void release_at_close(fuse_req_t req, struct handle *h);
 
 /* ---- write_checked.c: JSON, numbers, lines ---- */
+bool all_space(const char *data, size_t len);
 void write_checked(fuse_req_t req, struct handle *h, const char *data, size_t len, off_t off);
 void truncate_checked(fuse_req_t req, struct handle *h, size_t len);
 

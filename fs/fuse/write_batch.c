@@ -1,7 +1,6 @@
 /* Appending in batches (policy.needs_batches): what one write finishes is one request, and a failure is final. */
 #include <errno.h>
 #include <string.h>
-#include "fs/base/encoding.h"
 #include "fs/fuse/refusal.h"
 #include "fs/fuse/write.h"
 #include "fs/fuse/write_value.h"
@@ -26,12 +25,9 @@ static size_t finished_length(const struct mount *m, const char *path, const str
     return newline ? (size_t)(newline + 1 - staging_data(s)) : 0;
 }
 
-static enum write_state state_of_rest(const struct staging *s)
+static enum write_state state_of_rest(struct staging *s)
 {
-    for (size_t i = encoding_mark(staging_data(s), staging_len(s)); i < staging_len(s); i++)
-        if (!g_ascii_isspace(staging_data(s)[i]))
-            return WRITE_BEGUN;
-    return WRITE_NONE;
+    return staging_is_blank(s) ? WRITE_NONE : WRITE_BEGUN;
 }
 
 static void sent(struct edit *e, int err)

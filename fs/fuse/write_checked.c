@@ -2,10 +2,11 @@
  * applied by the write that completes it. */
 #include <errno.h>
 #include <fcntl.h>
+#include "fs/base/encoding.h"
 #include "fs/fuse/write.h"
 #include "fs/fuse/write_value.h"
 
-static bool all_space(const char *data, size_t len)
+bool all_space(const char *data, size_t len)
 {
     for (size_t i = 0; i < len; i++)
         if (!g_ascii_isspace(data[i]))
@@ -19,9 +20,9 @@ static enum verdict check(struct mount *m, struct handle *h, char **ret_why)
         return staging_check_number(h->staging, ret_why);
     if (value_is_json(h))
         return staging_check_json(h->staging, ret_why);
-    if (lines_check(m, h, ret_why) != 0)
-        return VERDICT_IMPOSSIBLE;
-    return all_space(staging_data(h->staging), staging_len(h->staging)) ? VERDICT_EMPTY : VERDICT_PREFIX;
+    if (staging_is_blank(h->staging) && encoding_mark(staging_data(h->staging), staging_len(h->staging)) == 0)
+        return VERDICT_EMPTY;
+    return lines_check(m, h, ret_why) == 0 ? VERDICT_PREFIX : VERDICT_IMPOSSIBLE;
 }
 
 static void refuse_value(fuse_req_t req, struct handle *h, const char *why)

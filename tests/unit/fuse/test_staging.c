@@ -152,6 +152,24 @@ static void test_writes(void **state)
     assert_int_equal(atomic_load(&budget.used), 0);
 }
 
+static void test_leading_space_is_searched_again_after_a_change(void **state)
+{
+    struct staging *s = staging_new(&budget, 100);
+    put(s, 0, "\xef\xbb");
+    assert_false(staging_is_blank(s));
+    put(s, 2, "\xbf \n\t");
+    assert_true(staging_is_blank(s));
+    put(s, 6, " {");
+    assert_true(staging_begins_object(s));
+    put(s, 4, "x");
+    assert_false(staging_begins_object(s));
+    staging_undo(s);
+    assert_true(staging_begins_object(s));
+    assert_int_equal(staging_truncate(s, 5), 0);
+    assert_true(staging_is_blank(s));
+    staging_free(s);
+}
+
 static void test_limits(void **state)
 {
     struct staging_budget small = {.max = 150};
@@ -281,6 +299,7 @@ int main(void)
             cmocka_unit_test(test_every_prefix),
             cmocka_unit_test(test_writes),
             cmocka_unit_test(test_limits),
+            cmocka_unit_test(test_leading_space_is_searched_again_after_a_change),
             cmocka_unit_test(test_json_in_pieces),
             cmocka_unit_test(test_json_overwritten),
             cmocka_unit_test(test_why),
