@@ -29,6 +29,8 @@ struct controller_env {
     GPtrArray *(*children)(void *ctx, const char *path); /* names, owned by the caller; NULL: no such node */
     /* Of struct node_below, as mirror_below() (fs/tree/mirror.h). */
     GArray *(*below)(void *ctx, const char *path, const char *name);
+    /* Works as mirror_parents_of() in a mirror that indexes GROUP_COMMITS (kafka/group_znodes.h). */
+    GHashTable *(*commits_in)(void *ctx, GHashTable *topics);
     /* ---- writes: runs the transactions as one pipeline, in order, each all or nothing; returns when every one has its
      * result (txn->rc). The environment sets session, origin and generation. If the candidate's session has ended they
      * get ZSESSIONEXPIRED. They still belong to the caller. ---- */

@@ -3,7 +3,7 @@
 #include "controller/core/deletion.h"
 #include "controller/core/fenced.h"
 #include "controller/kafka/group_znodes.h"
-#include "fs/tree/mirror.h"
+#include "fs/base/text.h"
 #include "fs/tree/path.h"
 
 #define ATTEMPTS 8
@@ -72,32 +72,19 @@ static void plan_commits(struct removal *r, const char *offsets, const char *com
     }
 }
 
-static bool is_deleted(const struct removal *r, const char *topic)
-{
-    return !r->topics || g_hash_table_contains(r->topics, topic);
-}
-
-static bool has_deleted_topic(const struct removal *r, const GPtrArray *topics)
-{
-    for (guint i = 0; i < topics->len; i++)
-        if (is_deleted(r, topics->pdata[i]))
-            return true;
-    return false;
-}
-
 /* As in Kafka 3.9, a group without members goes with its last offset. */
 static void plan_group(struct removal *r, const char *group)
 {
     g_autofree char *offsets = path_join(group, GROUP_OFFSETS), *commits = path_join(group, GROUP_COMMITS);
     g_autoptr(GPtrArray) topics = children_of(r, commits);
-    if (!topics || !has_deleted_topic(r, topics))
+    if (!topics)
         return;
     if (r->txns->len == 0)
         g_ptr_array_add(r->txns, fenced_txn(r->controller));
     for (guint i = 0; i < topics->len; i++) {
         g_autofree char *its_offsets = path_join(offsets, topics->pdata[i]);
         g_autofree char *its_commits = path_join(commits, topics->pdata[i]);
-        if (is_deleted(r, topics->pdata[i]))
+        if (!r->topics || g_hash_table_contains(r->topics, topics->pdata[i]))
             plan_commits(r, its_offsets, its_commits);
         /* This is done for every topic, because the deletion of single offsets leaves empty directories. */
         plan_delete_if_emptied(r, its_offsets);
@@ -118,14 +105,16 @@ static bool has_coordinator(const struct context *x, const char *group)
     return p && p->has_leadership && replica_is_online(x, p, p->leadership.leader);
 }
 
-static void plan_groups_below(struct removal *r, const char *parent)
+static void plan_groups(struct removal *r)
 {
-    g_autoptr(GArray) groups = r->controller->env.below(r->controller->env.ctx, parent, GROUP_COMMITS);
-    for (guint i = 0; i < groups->len; i++) {
-        const char *name = g_array_index(groups, struct node_below, i).child;
-        g_autofree char *group = path_join(parent, name);
-        g_autofree char *id = g_str_equal(parent, CONSUMERS) ? g_strdup(name) : g_uri_unescape_string(name, NULL);
-        if (!r->topics || has_coordinator(&r->controller->ctx, id ? id : "")) /* The empty id is named %. */
+    g_autoptr(GHashTable) found = r->controller->env.commits_in(r->controller->env.ctx, r->topics);
+    g_autoptr(GPtrArray) commits = text_sorted_keys(found);
+    for (guint i = 0; i < commits->len; i++) {
+        g_autofree char *group = path_parent(commits->pdata[i]);
+        const char *plain = path_child_of(group, CONSUMERS), *encoded = path_child_of(group, ENCODED_GROUPS);
+        g_autofree char *id = encoded ? g_uri_unescape_string(encoded, NULL) : g_strdup(plain);
+        /* The empty id is named %, which is not a valid escape. */
+        if ((plain || encoded) && (!r->topics || has_coordinator(&r->controller->ctx, id ? id : "")))
             plan_group(r, group);
     }
 }
@@ -135,8 +124,7 @@ static int try_removal(struct controller *c, GHashTable *topics)
     g_autoptr(GPtrArray) txns = txn_array_new();
     g_autoptr(GHashTable) planned = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     struct removal r = {c, topics, txns, planned};
-    plan_groups_below(&r, CONSUMERS);
-    plan_groups_below(&r, ENCODED_GROUPS);
+    plan_groups(&r);
     fenced_run(c, txns);
     for (guint i = 0; i < txns->len; i++) {
         const struct txn *txn = txns->pdata[i];

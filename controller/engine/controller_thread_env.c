@@ -29,6 +29,12 @@ static GArray *env_below(void *ctx, const char *path, const char *name)
     return mirror_below(me->thread->config.mirror, path, name);
 }
 
+static GHashTable *env_commits_in(void *ctx, GHashTable *topics)
+{
+    const struct candidate *me = ctx;
+    return mirror_parents_of(me->thread->config.mirror, topics);
+}
+
 /* ---- writes ---- */
 
 /* Store thread. */
@@ -149,6 +155,7 @@ struct controller_env candidate_env(struct candidate *candidate)
             .get = env_get,
             .children = env_children,
             .below = env_below,
+            .commits_in = env_commits_in,
             .run = env_run,
             .send = env_send,
             .respond = env_respond,

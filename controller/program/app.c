@@ -11,6 +11,7 @@
 #include "controller/client/client.h"
 #include "controller/core/change_words.h"
 #include "controller/health/ignore.h"
+#include "controller/kafka/group_znodes.h"
 #include "controller/namespace/paths.h"
 #include "controller/program/cluster.h"
 #include "controller/program/daemon.h"
@@ -254,6 +255,7 @@ int app_open(struct app *a, char **why)
     if (a->options->log == LOG_ALL)
         journal_keep(a->events);
     a->mirror = mirror_new(kafka_always_directory, NULL);
+    mirror_index_children(a->mirror, GROUP_COMMITS);
     const struct store_config config = {
             .now_ms = now_ms, .feed = publish_commit, .failed = on_store_failure, .state = on_store_state, .ctx = a};
     a->health.max_lag_ms = a->options->max_lag_ms >= 0 ? a->options->max_lag_ms : DEFAULT_MAX_LAG_MS;

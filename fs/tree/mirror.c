@@ -15,6 +15,8 @@ struct mirror {
     pthread_rwlock_t lock; /* protects all below and every node; writers first; a leaf */
     struct znode *root;
     struct znode_index index;
+    const char *indexed_name; /* See mirror_index_children(). It may be NULL. */
+    GHashTable *parents;      /* a child's name -> the set of the nodes named `indexed_name` that have such a child */
     uint64_t next_ino;
     atomic_int_fast64_t zxid;
     atomic_uint_fast64_t count;
@@ -41,6 +43,7 @@ struct mirror *mirror_new(bool (*always_directory)(void *arg, const char *path),
     index_init(&m->index);
     pthread_mutex_init(&m->names_lock, NULL);
     m->full_names = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    m->parents = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, (GDestroyNotify)g_hash_table_unref);
     m->root = znode_new(NULL, "", 0, NULL);
     m->root->ino = ROOT_INO;
     m->root->directory = true;
@@ -67,6 +70,7 @@ void mirror_free(struct mirror *m)
     pthread_rwlock_destroy(&m->lock);
     pthread_mutex_destroy(&m->names_lock);
     g_hash_table_unref(m->full_names);
+    g_hash_table_unref(m->parents);
     g_string_free(m->last_loaded_path, TRUE);
     g_free(m);
 }
@@ -129,6 +133,24 @@ static bool is_directory(const struct mirror *m, const char *path, const struct 
     return !data || (m->always_directory && m->always_directory(m->arg, path));
 }
 
+void mirror_index_children(struct mirror *m, const char *parent_name)
+{
+    m->indexed_name = parent_name;
+}
+
+static void update_parents(struct mirror *m, const struct znode *n, bool exists)
+{
+    if (g_strcmp0(n->parent->name, m->indexed_name) != 0)
+        return;
+    if (!g_hash_table_contains(m->parents, n->name))
+        g_hash_table_insert(m->parents, g_strdup(n->name), g_hash_table_new(NULL, NULL));
+    GHashTable *parents = g_hash_table_lookup(m->parents, n->name);
+    if (exists)
+        g_hash_table_add(parents, n->parent);
+    else if (g_hash_table_remove(parents, n->parent) && g_hash_table_size(parents) == 0)
+        g_hash_table_remove(m->parents, n->name);
+}
+
 /* Adds a node; the reference to `data` is taken over. */
 static struct znode *add(struct mirror *m, struct znode *parent, const char *path, struct bytes *data, bool directory)
 {
@@ -141,6 +163,7 @@ static struct znode *add(struct mirror *m, struct znode *parent, const char *pat
     n->ino = take_ino(m);
     n->directory = directory;
     index_insert(&m->index, n);
+    update_parents(m, n, /* exists= */ true);
     directory_append(parent, n);
     atomic_fetch_add_explicit(&m->count, 1, memory_order_relaxed);
     return n;
@@ -225,6 +248,7 @@ static uint64_t become_directory(struct mirror *m, struct znode *n)
 static void remove_node(struct mirror *m, struct znode *n)
 {
     index_remove(&m->index, n);
+    update_parents(m, n, /* exists= */ false);
     directory_remove(n->parent, n);
     n->removed = true;
     atomic_fetch_sub_explicit(&m->count, 1, memory_order_relaxed);
@@ -460,6 +484,22 @@ GArray *mirror_below(struct mirror *m, const char *path, const char *name)
     }
     mirror_unlock(m);
     return all;
+}
+
+GHashTable *mirror_parents_of(struct mirror *m, GHashTable *names)
+{
+    GHashTable *paths = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    g_assert(m->indexed_name);
+    mirror_rdlock(m);
+    g_autoptr(GList) wanted = g_hash_table_get_keys(names ? names : m->parents);
+    for (const GList *name = wanted; name; name = name->next) {
+        GHashTable *set = g_hash_table_lookup(m->parents, name->data);
+        g_autoptr(GList) parents = set ? g_hash_table_get_keys(set) : NULL;
+        for (const GList *parent = parents; parent; parent = parent->next)
+            g_hash_table_add(paths, znode_path(parent->data));
+    }
+    mirror_unlock(m);
+    return paths;
 }
 
 void mirror_rdlock(struct mirror *m)

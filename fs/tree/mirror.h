@@ -14,6 +14,8 @@ struct znode;
 /* `always_directory(arg, path)`: a node that is shown as a directory even with data and without children. Pure. */
 struct mirror *mirror_new(bool (*always_directory)(void *arg, const char *path), void *arg);
 void mirror_free(struct mirror *m);
+/* Makes mirror_parents_of() find the nodes with this name, which is borrowed. Call it before adding a node. */
+void mirror_index_children(struct mirror *m, const char *parent_name);
 /* Before the feed starts: adds a node as the store has it. A visitor for store_load(). */
 void mirror_load(void *mirror, const char *path, struct bytes *data, const struct zstat *stat);
 /* Does the same, and counts the creation in the parent's stat, as a commit would. The caller knows whether the
@@ -52,6 +54,9 @@ struct node_below {
     int32_t version;
 };
 GArray *mirror_below(struct mirror *m, const char *path, const char *name);
+/* Returns the set of the paths of the indexed nodes that have a child with one of the `names`, or any child if that set
+ * is NULL. Other nodes cost no time. */
+GHashTable *mirror_parents_of(struct mirror *m, GHashTable *names);
 /* Visits all znodes as the store had them after one commit, parents first. `visit` runs under the read lock, so it may
  * only take notes. */
 void mirror_visit(struct mirror *m, node_visitor *visit, void *arg);

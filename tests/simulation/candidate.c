@@ -67,6 +67,13 @@ static GArray *env_below(void *ctx, const char *path, const char *name)
     return mirror_below(p->sim->tree.mirror, path, name);
 }
 
+static GHashTable *env_commits_in(void *ctx, GHashTable *topics)
+{
+    struct process *p = ctx;
+    fate(p);
+    return mirror_parents_of(p->sim->tree.mirror, topics);
+}
+
 /* A full disk, or a reply that was lost. */
 static bool draw_store_fault(struct process *p, struct txn *txn)
 {
@@ -353,6 +360,7 @@ void candidate_start(struct process *p)
             .get = env_get,
             .children = env_children,
             .below = env_below,
+            .commits_in = env_commits_in,
             .run = env_run,
             .send = env_send,
             .respond = env_respond,

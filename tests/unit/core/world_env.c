@@ -59,6 +59,11 @@ static GArray *env_below(void *ctx, const char *path, const char *name)
     return mirror_below(world_of(ctx)->tree.mirror, path, name);
 }
 
+static GHashTable *env_commits_in(void *ctx, GHashTable *topics)
+{
+    return mirror_parents_of(world_of(ctx)->tree.mirror, topics);
+}
+
 static void crash(struct world *w)
 {
     w->running->candidate = NULL; /* whoever runs it frees it */
@@ -219,6 +224,7 @@ void candidate_start(struct scripted_broker *b)
             .get = env_get,
             .children = env_children,
             .below = env_below,
+            .commits_in = env_commits_in,
             .run = env_run,
             .send = env_send,
             .respond = env_respond,

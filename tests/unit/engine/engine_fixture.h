@@ -20,6 +20,7 @@
 #include "controller/kafka/znodes.h"
 #include "controller/engine/controller_thread.h"
 #include "fs/store/local/local.h"
+#include "controller/kafka/group_znodes.h"
 #include "fs/tree/mirror.h"
 #include "tests/fixture/memory_store.h"
 #include "tests/fixture/state_text.h"
@@ -253,6 +254,7 @@ static struct fixture *make(void)
     f->errors = journal_new(1 << 20);
     f->requests = journal_new(1 << 20);
     f->mirror = mirror_new(never, NULL);
+    mirror_index_children(f->mirror, GROUP_COMMITS);
     assert_int_equal(
             store_open_memory(&(struct store_config){.now_ms = wall_ms, .feed = feed, .failed = store_failed, .ctx = f},
                     &f->store),

@@ -8,6 +8,7 @@
 #include <pthread.h>
 #include <string.h>
 #include <time.h>
+#include "controller/kafka/group_znodes.h"
 #include "controller/kafka/properties.h"
 #include "controller/kafka/znodes.h"
 #include "controller/engine/controller_thread.h"
@@ -195,6 +196,7 @@ static struct daemon *begin(int brokers)
     struct store_config config = {.now_ms = wall_clock, .feed = feed, .failed = store_failed, .ctx = d};
     char *why = NULL;
     d->mirror = mirror_new(never_directory, NULL);
+    mirror_index_children(d->mirror, GROUP_COMMITS);
     d->settle = settle_new();
     d->events = journal_new(1 << 20);
     d->errors = journal_new(1 << 20);

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
+#include "fs/base/text.h"
 #include "fs/tree/mirror.h"
 #include "fs/tree/path.h"
 #include "tests/fixture/seed.h"
@@ -115,6 +116,40 @@ static void test_below(void **state)
     assert_int_equal(b[0].version, 9); /* of the ninth commit here */
     assert_string_equal(b[1].child, "0");
     assert_null(b[1].data);
+}
+
+static void expect_parents(struct mirror *m, const char *name, const char *expected)
+{
+    g_autoptr(GHashTable) names = text_set_new();
+    if (name)
+        g_hash_table_add(names, g_strdup(name));
+    g_autoptr(GHashTable) found = mirror_parents_of(m, name ? names : NULL);
+    g_autoptr(GPtrArray) paths = text_sorted_keys(found);
+    g_autofree char *list = text_list(paths, 10);
+    assert_string_equal(list, expected);
+}
+
+static void test_parents_of(void **state)
+{
+    struct mirror *m = mirror_new(NULL, NULL);
+    mirror_index_children(m, "in");
+    mirror_load(m, "/in", NULL, &(struct zstat){0});
+    mirror_load(m, "/in/a", NULL, &(struct zstat){0});
+    create(m, "/g", NULL);
+    create(m, "/g/c", NULL);
+    create(m, "/g/in", "a file at first");
+    create(m, "/g/in/a", NULL);
+    create(m, "/g/in/b", NULL);
+    expect_parents(m, "a", "/g/in, /in");
+    expect_parents(m, "b", "/g/in");
+    expect_parents(m, "c", "");
+    removed(m, "/g/in/a");
+    expect_parents(m, "a", "/in");
+    expect_parents(m, NULL, "/g/in, /in");
+    removed(m, "/g/in/b");
+    removed(m, "/g/in");
+    expect_parents(m, NULL, "/in");
+    mirror_free(m);
 }
 
 static void test_file_becomes_directory(void **state)
@@ -364,6 +399,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
             cmocka_unit_test(test_basics),
             cmocka_unit_test(test_below),
+            cmocka_unit_test(test_parents_of),
             cmocka_unit_test(test_file_becomes_directory),
             cmocka_unit_test(test_always_directory),
             cmocka_unit_test(test_removed_node),
