@@ -132,7 +132,7 @@ static void grown(struct call *call, void *about, int err, const char *why)
 
 /* ---- the whole ---- */
 
-static struct fault find_refusal(struct call *call, const char *topic)
+static struct fault find_refusal(struct call *call, const char *topic, struct fault of_total)
 {
     if (call_counted(call, topic) > 1)
         return refuse(KERR_INVALID_REQUEST, "Duplicate topic in request.");
@@ -143,7 +143,7 @@ static struct fault find_refusal(struct call *call, const char *topic)
         return refuse(KERR_UNKNOWN_TOPIC_OR_PARTITION, call_format(call, "The topic '%s' does not exist.", topic));
     if (lookup_topic_is_marked(call->server->config.mirror, topic))
         return refuse(KERR_INVALID_TOPIC_EXCEPTION, "The topic is queued for deletion.");
-    return (struct fault){0};
+    return of_total;
 }
 
 static void create_partitions(struct call *call)
@@ -154,11 +154,15 @@ static void create_partitions(struct call *call)
         call_drop(call);
         return;
     }
+    WIRE_ARRAY(struct create_topic) wanted = {0};
+    WIRE_FOREACH (t, q->Topics)
+        *wire_add(call->memory, wanted) = (struct create_topic){.name = t->Name, .partitions = t->Count};
+    const struct fault of_total = fault_of_total(call, wanted.items, wanted.n);
     call->pending = (unsigned)r->Results.n + 1;
     for (int32_t i = 0; i < r->Results.n; i++) {
         struct growth *g = arena_alloc(call->memory, sizeof *g);
         *g = (struct growth){.call = call, .asked = &q->Topics.items[i], .result = &r->Results.items[i]};
-        g->fault = find_refusal(call, g->asked->Name);
+        g->fault = find_refusal(call, g->asked->Name, of_total);
         if (g->fault.error != KERR_NONE) {
             grown(call, g, 0, NULL);
             continue;

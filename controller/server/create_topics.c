@@ -230,19 +230,19 @@ static void create(struct call *call, topic_result *t, struct topic_assignment *
         reserve_topic_name(call, t->Name);
 }
 
-static void handle_topic(struct call *call, const struct broker_metadata *m, const asked_topic *asked, topic_result *t)
+static void handle_topic(struct call *call, struct fault of_total, const asked_topic *asked, topic_result *t)
 {
     struct topic_assignment *a = topic_assignment_new();
     g_autoptr(GHashTable) configs = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     struct fault fault = {.error = gate_creation(call, asked->Name)};
     a->version = 3;
-    if (fault.error == KERR_NONE && broker_metadata_find(m, asked->Name))
+    if (fault.error == KERR_NONE && broker_metadata_find(call->metadata, asked->Name))
         fault = fault_of_errno(call, asked->Name, EEXIST, NULL);
     WIRE_FOREACH (config, asked->Configs)
         if (fault.error == KERR_NONE && !config->Value)
             fault = fault_of_config(call, config->Name, NULL);
     if (fault.error == KERR_NONE)
-        fault = assign(call, asked, a);
+        fault = of_total.error != KERR_NONE ? of_total : assign(call, asked, a);
     if (fault.error == KERR_NONE)
         fault = fault_of_name(call, asked->Name);
     if (fault.error == KERR_NONE)
@@ -264,10 +264,9 @@ static void handle_topic(struct call *call, const struct broker_metadata *m, con
 
 static void create_topics(struct call *call)
 {
-    const struct broker_metadata *m = call->metadata;
     const struct CreateTopicsRequest *q = call->request;
     struct CreateTopicsResponse *r = call->response;
-    if (!m || !call->configs) {
+    if (!call->metadata || !call->configs) {
         call_drop(call);
         return;
     }
@@ -275,6 +274,11 @@ static void create_topics(struct call *call)
     WIRE_FOREACH (asked, q->Topics)
         if (call_first_time(call, call_format(call, "asked %s", asked->Name)))
             ((topic_result *)wire_add(call->memory, r->Topics))->Name = asked->Name;
+    WIRE_ARRAY(struct create_topic) wanted = {0};
+    WIRE_FOREACH (t, q->Topics)
+        *wire_add(call->memory, wanted) = (struct create_topic){
+                .name = t->Name, .partitions = t->NumPartitions, .replication_factor = MAX(t->ReplicationFactor, 0)};
+    const struct fault of_total = fault_of_total(call, wanted.items, wanted.n);
     call->pending = (unsigned)r->Topics.n + 1;
     for (int32_t i = 0, k = 0; k < r->Topics.n; i++) {
         topic_result *t = &r->Topics.items[k];
@@ -287,7 +291,7 @@ static void create_topics(struct call *call)
                                   ? "Found multiple entries for this topic."
                                   : NULL;
         if (!why) {
-            handle_topic(call, m, &q->Topics.items[i], t);
+            handle_topic(call, of_total, &q->Topics.items[i], t);
             continue;
         }
         set_fault(t, (struct fault){KERR_INVALID_REQUEST, why});

@@ -1,5 +1,6 @@
 #include "controller/server/new_topic.h"
 #include <string.h>
+#include "controller/admin/topics/partition_limits.h"
 #include "controller/kafka/lookup.h"
 
 #define MAX_TOPIC_NAME 249
@@ -94,6 +95,13 @@ struct fault fault_of_assignment(const struct call *call, const struct topic_ass
             return FAULT(
                     call, INVALID_REPLICA_ASSIGNMENT, "partitions should be a consecutive 0-based integer sequence");
     return NO_FAULT;
+}
+
+struct fault fault_of_total(const struct call *call, const struct create_topic *topics, int32_t n)
+{
+    __attribute__((cleanup(plan_clear))) struct plan plan = {.type = PLAN_TXN};
+    bool is_refused = partitions_refuse_for_memory(&call->server->admin, topics, (size_t)n, &plan);
+    return is_refused ? FAULT(call, POLICY_VIOLATION, "%s", plan.reason) : NO_FAULT;
 }
 
 bool topic_is_internal(const char *topic)

@@ -17,6 +17,8 @@ void reserve_topic_name(struct call *call, const char *topic);
 struct fault fault_of_config(const struct call *call, const char *key, const char *value);
 /* Of the partitions from `first` on, which are new. */
 struct fault fault_of_assignment(const struct call *call, const struct topic_assignment *a, guint first);
+/* Checks the limits on the partitions of all topics of a request together. The error is KRaft's. */
+struct fault fault_of_total(const struct call *call, const struct create_topic *topics, int32_t n);
 /* Topic.isInternal */
 bool topic_is_internal(const char *topic);
 bool topic_id_is_set(const struct wire_uuid *id);

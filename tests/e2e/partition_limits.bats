@@ -1,6 +1,7 @@
 # The three ways to create topics share their limits, and their wait for a deletion.
 load ../lib/mount
 load ../lib/proxy
+load ../lib/wire
 
 WAYS=(one_topic create_topics topics)
 
@@ -43,6 +44,36 @@ limit_address_space() {
     run -1 grep ^Create "$P/requests"
     create topics 1 a
     grep ^CreateTopics "$P/requests"
+}
+
+@test "too many partitions in one write are refused before any validation is sent" {
+    through_proxy
+    for way in create_topics topics; do
+        for mount in "$M" "$H"; do
+            M=$mount refused "$EINVAL" create $way 50000 t{1..2000}
+            M=$mount reason 'at most 1000000 partitions can be added at once'
+        done
+    done
+    run -1 grep ^Create "$P/requests"
+    # A million partitions are within the limit, so the cluster is asked. It has too few brokers for this topic.
+    refused "$EINVAL" put_line "$M/.state/admin/create_topics" \
+        "{\"topics\":{$(seq -f '"t%g":{"partitions":125000,"replication_factor":9}' -s , 8)}}"
+    grep ^CreateTopics "$P/requests"
+}
+
+@test "so are too many in one request to a hosted broker, where existing partitions do not count" {
+    start_kafkafs
+    create create_topics 1 t{0..9}
+    wire '
+broker = connect(int((M / ".state/controller/broker").read_text()))
+def create(n):
+    topics = [{"Name": f"n{i}", "NumPartitions": 125000, "ReplicationFactor": 9} for i in range(n)]
+    return broker.ask("CreateTopics", 7, Topics=topics)["Topics"][0]["ErrorMessage"]
+def grow(count):
+    topics = [{"Name": f"t{i}", "Count": count, "Assignments": []} for i in range(10)]
+    return broker.ask("CreatePartitions", 3, Topics=topics)["Results"][0]["ErrorMessage"]
+assert "at most 1000000 partitions" in create(9) and "at most 1000000" not in create(8)
+assert "at most 1000000 partitions" in grow(100002) and "at most 1000000" not in grow(100001)'
 }
 
 # has_asked_again COUNT

@@ -1,12 +1,14 @@
 #include "controller/admin/topics/partition_limits.h"
 
 #include <errno.h>
+#include "controller/admin/topics/topics.h"
 #include "controller/kafka/lookup.h"
 #include "fs/base/units.h"
 
 /* These memory estimates are a fifth above the measurements in docs/reference/limits.md, because a cluster that fills
  * its memory completely cannot start again. A new partition needs extra memory until the brokers have created it. */
 enum { BYTES_PER_PARTITION = 850, BYTES_PER_REPLICA = 240, BYTES_PER_NEW_PARTITION = 500 };
+enum { MAX_ADDED = 1000000 };
 
 char *partitions_why_too_many(int32_t count)
 {
@@ -35,6 +37,14 @@ static struct topic_size wanted_size(const struct admin *a, const struct create_
 
 bool partitions_refuse_for_memory(const struct admin *a, const struct create_topic *topics, size_t n, struct plan *plan)
 {
+    int64_t added = 0; /* A count that is too high for one topic is left out, because it gets its own error later. */
+    for (size_t i = 0; i < n; i++)
+        if (topics[i].partitions > 0 && topics[i].partitions <= MAX_TOPIC_PARTITIONS)
+            added += MAX(topics[i].partitions - (int64_t)topic_count_partitions(a->mirror, topics[i].name), 0);
+    if (added > MAX_ADDED) {
+        plan_refuse(plan, EINVAL, "nothing was changed: at most %d partitions can be added at once", MAX_ADDED);
+        return true;
+    }
     if (!a->memory_limit)
         return false;
     const struct topic_size before = topic_index_size(a->topics, NULL);
