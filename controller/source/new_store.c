@@ -109,7 +109,11 @@ int new_store_check(const char *dir, const GPtrArray *broker_files, char **ret_w
     if (rc < 0 || strcmp(existing, dir) != 0 || cluster_dir_has_store(dir) || has_unreadable_store(dir))
         return rc;
     struct search s = {.top = dir, .broker_files = broker_files, .why = ret_why};
-    folders_search(dir, visit, &s);
+    if (!folders_search(dir, visit, &s))
+        s.rc = explain(-E2BIG, ret_why,
+                "%s: " FOLDERS_LIMIT ", and has found no cluster; name a directory that is nearer to the data, or an "
+                "empty one for a new cluster",
+                dir);
     g_clear_pointer(&s.own, g_ptr_array_unref);
     return s.rc;
 }

@@ -2,7 +2,6 @@
 
 #include <dirent.h>
 #include <glib.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/stat.h>
 #include "fs/base/text.h"
@@ -22,17 +21,17 @@ static void add_children(GPtrArray *level, GHashTable *seen, const char *dir)
     DIR *d = opendir(dir);
     if (!d)
         return;
-    for (const struct dirent *e; g_hash_table_size(seen) < MAX_FOLDERS && (e = readdir(d));) {
+    for (const struct dirent *e; g_hash_table_size(seen) <= MAX_FOLDERS && (e = readdir(d));) {
         if (e->d_name[0] == '.' || e->d_type == DT_REG)
             continue;
         g_autofree char *path = g_build_filename(dir, e->d_name, NULL);
-        if (is_new_directory(seen, path))
+        if (is_new_directory(seen, path) && g_hash_table_size(seen) <= MAX_FOLDERS)
             g_ptr_array_add(level, g_steal_pointer(&path));
     }
     closedir(d);
 }
 
-void folders_search(const char *top, enum folders_step (*visit)(void *arg, const char *dir, int depth), void *arg)
+bool folders_search(const char *top, enum folders_step (*visit)(void *arg, const char *dir, int depth), void *arg)
 {
     g_autoptr(GHashTable) seen = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     g_autoptr(GPtrArray) next = g_ptr_array_new_with_free_func(g_free);
@@ -45,9 +44,10 @@ void folders_search(const char *top, enum folders_step (*visit)(void *arg, const
         for (guint i = 0; i < level->len; i++) {
             enum folders_step step = visit(arg, level->pdata[i], depth);
             if (step == FOLDERS_STOP)
-                return;
+                return true;
             if (step == FOLDERS_ENTER && depth < MAX_DEPTH)
                 add_children(next, seen, level->pdata[i]);
         }
     }
+    return g_hash_table_size(seen) <= MAX_FOLDERS;
 }

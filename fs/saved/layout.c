@@ -137,17 +137,17 @@ static enum folders_step visit(void *folders, const char *dir, int depth)
     return FOLDERS_ENTER;
 }
 
-static GArray *search(const char *dir)
+static GArray *search(const char *dir, bool *ret_is_complete)
 {
     GArray *folders = g_array_new(FALSE, FALSE, sizeof(struct folder));
     g_array_set_clear_func(folders, clear_folder);
-    folders_search(dir, visit, folders);
+    *ret_is_complete = folders_search(dir, visit, folders);
     return folders;
 }
 
 bool layout_exists(const char *dir)
 {
-    g_autoptr(GArray) folders = search(dir);
+    g_autoptr(GArray) folders = search(dir, &(bool){0});
     return folders->len > 0;
 }
 
@@ -199,7 +199,8 @@ static bool choose(GArray *folders)
 
 int layout_find(const struct saved_config *saved, struct layout *ret, char **ret_why)
 {
-    g_autoptr(GArray) folders = search(saved->source);
+    bool is_complete;
+    g_autoptr(GArray) folders = search(saved->source, &is_complete);
     if (folders->len == 0)
         return explain(-ENOENT, ret_why, "%s: it has no snapshot and no transaction log", saved->source);
     bool chosen = choose(folders);
@@ -214,8 +215,9 @@ int layout_find(const struct saved_config *saved, struct layout *ret, char **ret
                 "%s: it contains the data of several ZooKeeper servers or backups (%s): name one of them",
                 saved->source, paths);
     struct folder *data = folder_at(folders, 0), *logs = folder_at(folders, folders->len - 1);
-    if (MAX(data->depth, logs->depth) > USUAL_DEPTH) {
-        g_autofree char *text = g_strdup_printf("%s: reading ZooKeeper's data in %s", saved->source, paths);
+    if (MAX(data->depth, logs->depth) > USUAL_DEPTH || !is_complete) {
+        g_autofree char *text = g_strdup_printf("%s: reading ZooKeeper's data in %s%s", saved->source, paths,
+                is_complete ? "" : "; there may be more, because " FOLDERS_LIMIT);
         saved->note(saved->ctx, text);
     }
     *ret = (struct layout){g_array_ref(data->files.snapshots), g_array_ref(data->files.logs)};

@@ -161,6 +161,18 @@ var/lib/zookeeper/version-2 mnt/fast/version-2
 END
 }
 
+@test "a search that ends at its limit says so, and makes no store" {
+    split backup/1/data backup/1/logs
+    (cd backup && seq 2 19997 | xargs mkdir)
+    is "$("$KAFKAFS" --dump backup 2>&1 >/dev/null)" ''
+    mkdir backup/1/data/one-more
+    "$KAFKAFS" --dump backup 2>&1 >/dev/null | grep -F 'there may be more, because the search ends after 20,000 directories'
+    mkdir backup/{19998..20000}
+    no_cluster 'the search ends after 20,000 directories' backup
+    refused 'the search ends after 20,000 directories' "$KAFKAFS" backup "$M"
+    [ ! -e backup/metadata ]
+}
+
 @test "the files of several servers are not mixed" {
     split backup/zk1/data backup/zk1/log
     split backup/zk2/data backup/zk2/log
