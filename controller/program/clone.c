@@ -238,8 +238,10 @@ static int make_directory(struct work *w, char **ret_why)
         g_autofree char *parent = g_path_get_dirname(w->target);
         return fail(err, ret_why, parent);
     }
+    daemon_unfinished = w->made;
     g_autofree char *metadata = g_build_filename(w->made, "metadata", NULL);
     int rc = store_build(metadata, fill, w, ret_why);
+    daemon_unfinished = "";
     if (rc == 0)
         rc = write_brokers(w, metadata, ret_why);
     if (rc == 0 && w->contents)

@@ -9,10 +9,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 static int ready_fd = -1; /* to the parent */
 static GArray *inherited; /* int: the caller's descriptors above 2 */
+static GString *limits;   /* `ulimit -v` and `ulimit -d`, as the end of a message */
+static int failure_status;
+const char *daemon_unfinished = "";
 
 /* The parent: it has printed nothing, the child says what is wrong on the same stderr. */
 static void wait_for_child(int fd)
@@ -104,7 +108,50 @@ void daemon_warn(const char *what)
 
 void daemon_fail(const char *why)
 {
-    fprintf(stderr, "kafkafs: %s\n", why);
+    fprintf(stderr, "kafkafs: %s%s\n", why, limits && strstr(why, strerror(ENOMEM)) ? limits->str : "");
+}
+
+/* After a failed allocation GLib logs a fatal error if it can still format one, and otherwise aborts or recurses until
+ * the stack overflows. In each case errno is still ENOMEM, which tells that failure from a bug. */
+static void exit_if_out_of_memory(void)
+{
+    if (errno != ENOMEM)
+        return;
+    rmdir(daemon_unfinished);
+    daemon_fail(strerror(ENOMEM)); /* It allocates nothing, because stderr has no buffer. */
+    _exit(failure_status);
+}
+
+static void on_fault(int number)
+{
+    exit_if_out_of_memory();
+    raise(number);
+}
+
+static void on_log(const char *domain, GLogLevelFlags level, const char *message, void *arg)
+{
+    if (level & G_LOG_LEVEL_ERROR)
+        exit_if_out_of_memory();
+    g_log_default_handler(domain, level, message, arg);
+}
+
+void daemon_catch_memory_limits(int exit_status)
+{
+    static char stack[64 << 10];
+    const struct sigaction action = {.sa_handler = on_fault, .sa_flags = SA_ONSTACK | SA_RESETHAND};
+    struct rlimit limit;
+    limits = g_string_new(NULL);
+    failure_status = exit_status;
+    if (getrlimit(RLIMIT_AS, &limit) == 0 && limit.rlim_cur != RLIM_INFINITY)
+        g_string_append_printf(limits, " (ulimit -v is %llu KiB)", (unsigned long long)limit.rlim_cur >> 10);
+    if (getrlimit(RLIMIT_DATA, &limit) == 0 && limit.rlim_cur != RLIM_INFINITY)
+        g_string_append_printf(limits, " (ulimit -d is %llu KiB)", (unsigned long long)limit.rlim_cur >> 10);
+    if (limits->len == 0)
+        return;
+    sigaltstack(&(stack_t){.ss_sp = stack, .ss_size = sizeof stack}, NULL);
+    sigaction(SIGSEGV, &action, NULL);
+    sigaction(SIGABRT, &action, NULL);
+    g_log_set_default_handler(on_log, NULL);
 }
 
 /* ---- signals ---- */

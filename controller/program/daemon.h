@@ -19,6 +19,9 @@ void daemon_ready(bool keeps_stderr);
 void daemon_warn(const char *what);
 /* One line on stderr, which is the parent's too: "kafkafs: <why>". */
 void daemon_fail(const char *why);
+/* Under `ulimit -v` or `-d`, makes a failed allocation end the process with an error that names the limit. */
+void daemon_catch_memory_limits(int exit_status);
+extern const char *daemon_unfinished; /* Such an end removes this directory if it is empty. It may be "". */
 
 /* Blocks all signals that would end the process, in this thread and those it starts. */
 void signals_block(void);

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
+#include "controller/health/problems.h"
 #include "controller/program/app.h"
 #include "controller/program/cat.h"
 #include "controller/program/check.h"
@@ -113,15 +114,17 @@ int main(int argc, char **argv)
     if (daemon_take_descriptors() < 0)
         return 1;
     int parsed = options_parse(argc, argv, &o, &why);
+    int failed = o.command == COMMAND_CHECK ? 2 : o.command == COMMAND_RUN ? RUN_FAILED : 1;
+    if (command_uses_repository(o.command))
+        failed = REPOSITORY_FAILED;
+    daemon_catch_memory_limits(o.command == COMMAND_STATUS ? VERDICT_UNKNOWN : failed);
     if (o.command == COMMAND_STATUS) {
         status = parsed < 0 ? fail_status(why) : print_status(&o);
-    } else if (command_uses_repository(o.command)) {
-        if (parsed < 0)
-            daemon_fail(why);
-        status = parsed < 0 ? REPOSITORY_FAILED : repository_command(&o);
     } else if (parsed < 0) {
         daemon_fail(why);
-        status = o.command == COMMAND_CHECK ? 2 : o.command == COMMAND_RUN ? RUN_FAILED : 1;
+        status = failed;
+    } else if (command_uses_repository(o.command)) {
+        status = repository_command(&o);
     } else if (o.command == COMMAND_HELP) {
         g_autofree char *help = options_help(o.full_help);
         status = print(help);

@@ -4,6 +4,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include "controller/engine/cluster_dir.h"
 #include "controller/engine/cluster_files.h"
 #include "controller/source/adopted.h"
 #include "controller/source/chroot.h"
@@ -180,10 +181,14 @@ static int load(const struct source *s, char **ret_why)
     int rc = saved_file_open("-", SAVED_FILE_OR_PIPE, &in, &why);
     if (rc < 0)
         return explain(rc, ret_why, "stdin: %s", why);
+    g_autofree char *lock = g_build_filename(metadata, "lock", NULL);
+    bool is_new = !g_file_test(s->name, G_FILE_TEST_EXISTS);
     FILE *text = unpack_stream(in);
     rc = text ? store_load_text(metadata, text, ret_why) : -ENOMEM;
     if (text)
         fclose(text);
+    if (rc == -ENOMEM && !cluster_dir_has_store(s->name) && unlink(lock) == 0 && rmdir(metadata) == 0 && is_new)
+        rmdir(s->name);
     if (rc < 0 && unpack_error(in, &why) < 0) {
         g_free(*ret_why);
         *ret_why = g_strdup_printf("stdin: %s", why);

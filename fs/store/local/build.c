@@ -114,7 +114,8 @@ int store_build(const char *dir, store_filler *fill, void *arg, char **ret_why)
     t.all = g_ptr_array_new_with_free_func(free_loaded);
     add_root(&t);
     int err = fill(arg, add_node, &t, ret_why);
-    if (err == 0) /* nothing is made for a tree that is none */
+    g_hash_table_unref(t.by_path); /* This leaves memory for the writing. */
+    if (err == 0)                  /* nothing is made for a tree that is none */
         err = backend_build_lmdb(dir, &b, ret_why);
     if (err == 0 && (err = write_tree(&t, b)) < 0) {
         *ret_why = g_strdup_printf("%s: %s", dir, g_strerror(-err));
@@ -122,7 +123,6 @@ int store_build(const char *dir, store_filler *fill, void *arg, char **ret_why)
     } else if (err == 0) {
         err = backend_finish_lmdb(b, ret_why);
     }
-    g_hash_table_unref(t.by_path);
     g_ptr_array_unref(t.all);
     return err;
 }
