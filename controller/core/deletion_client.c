@@ -7,6 +7,7 @@
 #include "controller/core/deletion.h"
 #include "controller/core/nodes.h"
 #include "controller/core/request_batch.h"
+#include "controller/core/state_machines.h"
 #include "controller/kafka/lookup.h"
 
 #define DELETE_ATTEMPTS 8
@@ -164,22 +165,34 @@ static struct txn *take_mark(struct controller *c, const char *name)
     return txn;
 }
 
+/* Returns a transaction that writes the topic's partition states if `mark` has succeeded. Both share one sync of the
+ * store. Its result does not matter, because the replica state machine writes whatever is missing. */
+static struct txn *write_states_after(struct controller *c, const struct topic *t, const struct txn *mark)
+{
+    const struct op *set = &mark->ops[mark->n_ops - 1];
+    struct txn *txn = fenced_txn(c);
+    txn->makes_room = true;
+    txn_check(txn, set->path, set->version + 1);
+    require_topic(txn, t);
+    replicas_write_deleted_states(c, t, txn);
+    return txn;
+}
+
 void deletion_client_take_marks(struct controller *c, GPtrArray *topics, int *rcs)
 {
     g_autoptr(GPtrArray) txns = txn_array_new();
-    g_autofree guint *of = g_new(guint, topics->len);
+    g_autofree struct txn **marks = g_new(struct txn *, topics->len);
     for (guint i = 0; i < topics->len; i++) {
-        const char *name = ((struct topic *)topics->pdata[i])->ref->name;
-        struct txn *txn = has_begun(c, name) ? NULL : take_mark(c, name);
-        rcs[i] = ZOK; /* Kafka goes on without the mark. */
-        if (txn) {
-            of[txns->len] = i;
-            g_ptr_array_add(txns, txn);
+        const struct topic *t = topics->pdata[i];
+        marks[i] = has_begun(c, t->ref->name) ? NULL : take_mark(c, t->ref->name);
+        if (marks[i]) {
+            g_ptr_array_add(txns, marks[i]);
+            g_ptr_array_add(txns, write_states_after(c, t, marks[i]));
         }
     }
     fenced_run(c, txns);
-    for (guint i = 0; i < txns->len; i++) {
-        rcs[of[i]] = ((struct txn *)txns->pdata[i])->rc;
+    for (guint i = 0; i < topics->len; i++) {
+        rcs[i] = marks[i] ? marks[i]->rc : ZOK; /* Kafka goes on without the mark. */
     }
 }
 

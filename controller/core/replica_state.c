@@ -204,6 +204,30 @@ static void to_offline(struct controller *c, const GArray *replicas)
     partitions_mark(partitions, -1);
 }
 
+void replicas_write_deleted_states(struct controller *c, const struct topic *t, struct txn *txn)
+{
+    for (guint i = 0; i < t->partitions->len && !txn_is_full(txn); i++) {
+        struct partition *p = t->partitions->pdata[i];
+        g_autoptr(GArray) leaving = replicas_new();
+        g_autoptr(GPtrArray) partitions = g_ptr_array_new();
+        for (const struct replica *r = p->states; p->has_leadership && r < p->states + p->n_states; r++) {
+            bool goes = replica_is_online(&c->ctx, p, r->broker) && (valid_previous[REPLICA_OFFLINE] & 1u << r->state);
+            if (goes && !partition_waits_for(c, p, r->broker)) {
+                replicas_add(leaving, p, r->broker);
+            }
+        }
+        group_by_partition(leaving, partitions);
+        struct leader_and_isr l = {0};
+        if (partitions->len > 0 && read_partition_state(c, p, &l) == ZOK && !is_of_later_controller(c, &l) &&
+                shrink_isr(c, p, leaving, &l)) {
+            g_autofree char *path = partition_state_path(p);
+            txn_set(txn, path, leader_and_isr_encode(&l), l.partition_epoch);
+        }
+        leader_and_isr_clear(&l);
+        partitions_mark(partitions, -1);
+    }
+}
+
 /* ---- a batch ---- */
 
 /* NonExistentReplica: the replica leaves the assignment, if it is still in there, and has no state any more. */

@@ -8,6 +8,9 @@
 /* Moves those that may, with all that the transition writes and sends; the batch is sent. Replicas whose partition
  * state could not be written stay what they were. */
 void replicas_change_state(struct controller *c, GArray *replicas, enum replica_state target);
+/* Adds the partition states that the deletion of the topic will write to `txn`, as far as they fit. If it commits, the
+ * replicas go offline without a commit of their own. It changes nothing in memory. */
+void replicas_write_deleted_states(struct controller *c, const struct topic *t, struct txn *txn);
 void replica_machine_startup(struct controller *c); /* failover: first states, and what follows from them */
 
 /* ---- partition_state.c: in memory alone ---- */

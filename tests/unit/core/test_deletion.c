@@ -173,6 +173,46 @@ static void mark_taken_back(void **state)
     assert_true(g_hash_table_contains(w->broker[2].metadata, "b-0"));
 }
 
+static bool sets(struct txn **txns, size_t n, const char *path)
+{
+    for (size_t i = 0; i < n; i++) {
+        for (size_t k = 0; k < txns[i]->n_ops; k++) {
+            if (txns[i]->ops[k].type == OP_SET && strcmp(txns[i]->ops[k].path, path) == 0) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* Takes b's mark back at the moment in which the deletions begin, and counts the runs that write a's state. */
+static void take_back_b(struct world *w, struct txn **txns, size_t n)
+{
+    if (sets(txns, n, STATE_OF_A0)) {
+        assert_true(sets(txns, n, "/admin/delete_topics/a"));
+        w->times++;
+    }
+    if (sets(txns, n, "/admin/delete_topics/b") && world_exists(w, "/admin/delete_topics/b")) {
+        world_delete(w, "/admin/delete_topics/b");
+    }
+}
+
+static void the_states_are_written_with_the_mark_and_never_without_it(void **state)
+{
+    g_autoptr(world) w = world_with("a", "{\"0\":[1,2]}");
+    world_topic(w, "b", "{\"0\":[1,2]}");
+    world_hold(w);
+    world_mark(w, "a");
+    world_mark(w, "b");
+    w->before_run = take_back_b;
+    while (world_exists(w, "/admin/delete_topics/b")) {
+        assert_true(world_step(w));
+    }
+    assert_int_equal(w->times, 1);
+    expect_state(w, "a", 0, "leader -1 epoch 2 isr 2");
+    expect_state(w, "b", 0, "leader 1 epoch 0 isr 1,2");
+}
+
 /* The mark is taken back, and the topic made, at the moment in which a new controller removes what has the name. */
 static void take_back_and_make(struct world *w, struct txn **txns, size_t n)
 {
@@ -435,6 +475,7 @@ int main(void)
             cmocka_unit_test(a_fault_is_removed_before_its_response_arrives),
             cmocka_unit_test(partitions_added_to_a_deleted_topic),
             cmocka_unit_test(mark_taken_back),
+            cmocka_unit_test(the_states_are_written_with_the_mark_and_never_without_it),
             cmocka_unit_test(a_mark_without_a_topic_taken_back),
             cmocka_unit_test(kafka_9946),
             cmocka_unit_test(kafka_6753),
