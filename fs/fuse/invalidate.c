@@ -40,6 +40,17 @@ static void tell_inode(const struct feed *f, uint64_t parent, uint64_t ino)
     notify_inode(f->n, parent, ino, f->gen);
 }
 
+/* A change that waits does not wait for the queued notice, so the cached listing must go at once. A listing that is
+ * being read can still reach the cache. The kernel then drops it, because the directory's mtime has changed. */
+static void tell_directory(const struct feed *f, uint64_t parent, uint64_t ino)
+{
+    if (f->m->waits)
+        notify_listing_now(f->n, ino);
+    else
+        attr(f, ino);
+    notify_inode(f->n, parent, ino, f->gen);
+}
+
 static void tell_entry(const struct feed *f, uint64_t parent, const char *path)
 {
     char buf[NAME_MAX_BYTES + 1];
@@ -57,6 +68,15 @@ static uint64_t parent_ino(const struct feed *f, const char *path)
     return ino;
 }
 
+static bool is_directory(const struct feed *f, const char *path)
+{
+    mirror_rdlock(f->m->mirror);
+    struct znode *n = mirror_find(f->m->mirror, path);
+    bool result = n && znode_is_directory(n);
+    mirror_unlock(f->m->mirror);
+    return result;
+}
+
 /* A file has become a directory: another number stands under its name. */
 static void became_directory(const struct feed *f, const char *path, uint64_t old_ino)
 {
@@ -65,7 +85,7 @@ static void became_directory(const struct feed *f, const char *path, uint64_t ol
         tell_inode(f, parent, old_ino);
     if (known(f, parent)) {
         tell_entry(f, parent, path);
-        tell_inode(f, 0, parent);
+        tell_directory(f, 0, parent);
     }
 }
 
@@ -83,7 +103,7 @@ static void created(const struct feed *f, const struct change *c)
         notify_entry(f->n, c->parent_ino, NAME_OF_NOTHING, f->gen);
     else
         tell_entry(f, c->parent_ino, c->path);
-    tell_inode(f, 0, c->parent_ino);
+    tell_directory(f, 0, c->parent_ino);
 }
 
 /* Invalidates the directory that the deleted znode has backed (policy.backed_dirs). Its attributes go at once, so the
@@ -125,7 +145,7 @@ static void deleted(const struct feed *f, const struct change *c)
         notify_deleted(f->n, c->parent_ino, c->ino, name_encode(path_name(c->path), buf), f->gen);
     }
     if (known(f, c->parent_ino))
-        tell_inode(f, 0, c->parent_ino);
+        tell_directory(f, 0, c->parent_ino);
 }
 
 static void data_changed(const struct feed *f, const struct change *c)
@@ -133,7 +153,9 @@ static void data_changed(const struct feed *f, const struct change *c)
     bool appears = c->was_null && c->data, disappears = !c->was_null && !c->data;
     if (c->old_ino != 0)
         became_directory(f, c->path, c->old_ino);
-    if (known(f, c->ino))
+    if (known(f, c->ino) && (appears || disappears) && is_directory(f, c->path))
+        tell_directory(f, c->parent_ino, c->ino);
+    else if (known(f, c->ino))
         tell_inode(f, c->parent_ino, c->ino);
     if (appears && known(f, c->ino) && !own(f, c->path, REQ_SET, REQ_SET))
         notify_entry(f->n, c->ino, NAME_DATA, f->gen);

@@ -38,7 +38,6 @@ struct notifier {
     GQueue put_off;           /* struct notice */
     GArray *polls;            /* struct poll */
     atomic_uint n_polls;
-    atomic_uint n_held; /* the notices that hold a generation */
 };
 
 static void notice_free(void *p)
@@ -96,19 +95,12 @@ void notifier_free(struct notifier *n)
 /* A notice can need the lock of a change that waits, so it is background work (waits.h). */
 static void hold(struct notifier *n, gen_t gen)
 {
-    atomic_fetch_add(&n->n_held, 1);
     settle_hold(n->mount->settle, settle_background(gen));
 }
 
 static void release(struct notifier *n, gen_t gen)
 {
-    atomic_fetch_sub(&n->n_held, 1);
     settle_release(n->mount->settle, settle_background(gen));
-}
-
-bool notifier_is_behind(struct notifier *n)
-{
-    return atomic_load(&n->n_held) > 0;
 }
 
 /* With the lock held. */
@@ -157,6 +149,11 @@ void notify_inode(struct notifier *n, uint64_t parent, uint64_t ino, gen_t gen)
 void notify_attr_now(struct notifier *n, uint64_t ino)
 {
     fuse_lowlevel_notify_inval_inode(n->mount->session, ino, -1, 0);
+}
+
+void notify_listing_now(struct notifier *n, uint64_t ino)
+{
+    fuse_lowlevel_notify_inval_inode(n->mount->session, ino, 0, 0);
 }
 
 /* ---- delivering ---- */

@@ -31,8 +31,6 @@ void notifier_free(struct notifier *n);
 void notifier_avoid(struct notifier *n, const GArray *inodes);
 void notifier_allow(struct notifier *n, const GArray *inodes, gen_t gen);
 
-/* Returns whether `settled` would wait for a notice now. */
-bool notifier_is_behind(struct notifier *n);
 struct mount *notifier_mount(const struct notifier *n);
 /* The kernel keeps a name whose removal has failed. This tells it about one that has gone all the same. */
 struct edit;
@@ -50,6 +48,8 @@ void notify_deleted(struct notifier *n, uint64_t parent, uint64_t child, const c
 void notify_inode(struct notifier *n, uint64_t parent, uint64_t ino, gen_t gen);
 /* The attributes alone, at once. Any thread. */
 void notify_attr_now(struct notifier *n, uint64_t ino);
+/* Drops the attributes and the cached listing of a directory at once. That needs no lock that a request holds. */
+void notify_listing_now(struct notifier *n, uint64_t ino);
 
 /* The kernel has dropped the name of a znode that was removed, but somebody still watches it. The notify thread then
  * looks the name up, and is answered with the dying inode: a new reference with one lookup more, or NULL for all

@@ -130,14 +130,12 @@ void op_forget_multi(fuse_req_t req, size_t count, struct fuse_forget_data *forg
 
 /* Directories are read without a handle. The kernel is told so once and opens them by itself from then on, with its
  * cache of the listing: FUSE_NO_OPENDIR_SUPPORT, Linux 5.1 (so `find` asks nothing where nothing has changed).
- * On a live cluster, each open must reach gate_opendir(), so the reply only asks for the same cache.
- * If changes wait for their work, the cache is used only if no invalidation is still on its way (waits.h). */
+ * On a live cluster, each open must reach gate_opendir(), so the reply only asks for the same cache. */
 void op_opendir(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 {
     const struct mount *m = mount_of(req);
-    bool may_be_stale = m->waits && notifier_is_behind(m->notifier);
-    fi->cache_readdir = fi->keep_cache = m->kernel_opens_directories && !may_be_stale;
-    if (m->kernel_opens_directories && !m->config.is_live && !m->waits)
+    fi->cache_readdir = fi->keep_cache = m->kernel_opens_directories;
+    if (m->kernel_opens_directories && !m->config.is_live)
         fuse_reply_err(req, ENOSYS);
     else /* An older kernel would pass the error on. */
         fuse_reply_open(req, fi);

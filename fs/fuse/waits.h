@@ -8,8 +8,7 @@
  * never waits for the notifier. Instead, the kernel gets nothing to cache that only the notifier could take back:
  *
  *   - It caches no name that the cluster's work can create or remove (mount.longest_name).
- *   - Each commit invalidates attributes at once, which needs no lock (invalidate.c).
- *   - It uses its cached listings only while the notifier has nothing left to send (ops_dir.c).
+ *   - Each commit invalidates attributes and listings at once, which needs no lock (invalidate.c).
  */
 #include "fs/fuse/fusefs.h"
 

@@ -62,6 +62,25 @@ P
     [[ $output == *'not done: '* ]]
 }
 
+@test "a listing that the kernel has cached shows the work of a change, although no directory is opened by a request" {
+    topic t "$ALL"
+    python3 - <<'P'
+import os
+for n in range(1, 100):
+    assert len(os.listdir('brokers/topics/t/partitions')) == n
+    with open('brokers/topics/t/.data', 'w') as f:
+        f.write('{"version":1,"partitions":{%s}}' % ','.join(f'"{p}":[1,2,3]' for p in range(n + 1)))
+P
+    ls -R brokers/topics/t/partitions >"$W/first"
+    local before after
+    before=$(awk '/syscr/ { print $2 }' "/proc/$DAEMON/io")
+    ls -R brokers/topics/t/partitions >"$W/second"
+    after=$(awk '/syscr/ { print $2 }' "/proc/$DAEMON/io")
+    is "$(grep -c state "$W/second")" 100
+    # Each of the 100 directories takes two lookups of the topic. Opening and closing it would take two requests more.
+    ((after - before < 300))
+}
+
 @test "each way to ask for a deletion waits" {
     local command
     for command in 'mkdir -p t' 'touch t' ': >t' 'echo now >t' 'echo "{\"version\":1,\"topics\":[\"t\"]}" >.data' \
