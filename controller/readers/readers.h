@@ -13,7 +13,8 @@
  *   staged       the offsets and sizes that a user has told hosted brokers to report (kafka/staged.h)
  *   silent       a broker that does not respond before the timeout
  *   epoch        a counter that rises with each write to the mount and each read of `.state/settled`;
- *                queries share a response only within one epoch, so that a writer sees its own change
+ *                queries share a response only within one epoch, so that a writer sees its own change;
+ *                on a hosted cluster, it also rises with each commit
  *
  * The main headers:
  *

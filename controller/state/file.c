@@ -9,6 +9,8 @@ void state_file_init(struct state_file *f, struct state *s, const struct state_q
             .state = s, .question = question, .query = q, .partition = -1, .broker = -1, .text = g_string_new(NULL)};
     q->quiet = question->for_size;
     q->epoch = question->epoch;
+    if (q->kind.hosted_brokers && q->epoch != NO_EPOCH) /* Here the changes of Kafka's clients are known at once too. */
+        q->epoch += (uint64_t)mirror_zxid(q->tree);
 }
 
 void state_file_clear(struct state_file *f)
@@ -23,7 +25,8 @@ void state_file_clear(struct state_file *f)
 
 void keep_swept(struct state_file *f, const char *thing)
 {
-    series_keep(&f->step, f->query, thing, f->text->str);
+    if (!f->query->warnings || f->query->warnings->len == 0) /* Only a single read can pass a warning on. */
+        series_keep(&f->step, f->query, thing, f->text->str);
     g_string_truncate(f->text, 0);
 }
 

@@ -55,6 +55,8 @@ static void sweep(struct state_file *f, const struct state_row *row)
     struct state_file all;
     query_init(&query, f->query->readers, f->query->path);
     state_file_init(&all, f->state, f->question, &query);
+    if (f->query->warnings)
+        query_keep_warnings(&query);
     all.variant = f->variant;
     all.broker = f->broker;
     all.file = f->file;
@@ -87,7 +89,7 @@ void read_or_share(struct state_file *f, const struct state_row *row)
     bool is_remote = f->query->kind.remote_brokers;
     if (is_remote && row->reads_all && f->question->query == STATE_READ)
         read_all(f, row);
-    else if (is_remote && row->sweep && item_of(f, row))
+    else if ((is_remote || row->sweeps_hosted) && row->sweep && item_of(f, row))
         read_in_series(f, row);
     else
         row->read(f);

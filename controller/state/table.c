@@ -192,7 +192,7 @@ static const struct state_row declared_rows[] = {
     {"topics/T/access", "who may do what with T: FILE PERMISSION OPERATION HOST PRINCIPAL", .read = read_topic_access,
         .scope = SCOPE_ITS_TOPIC | SCOPE_ACLS},
     {"topics/T/groups", "the groups that use T", .read = read_topic_groups, .sweep = sweep_topic_groups,
-        .needs = NEEDS_BROKERS | NEEDS_TOPIC, .scope = SCOPE_OFFSETS_TOPIC | SCOPE_ITS_TOPIC},
+        .sweeps_hosted = true, .needs = NEEDS_BROKERS | NEEDS_TOPIC, .scope = SCOPE_OFFSETS_TOPIC | SCOPE_ITS_TOPIC},
     {"topics/T/offsets", "TOPIC PARTITION START END LAST_WRITE; hosted: write such lines", .read = read_topic_offsets,
         .sweep = sweep_topic_offsets, .needs = NEEDS_BROKERS | NEEDS_TOPIC, .has_operation = true,
         .scope = SCOPE_ITS_TOPIC},

@@ -33,6 +33,7 @@ struct state_row {
      * or logs at once, and calls keep_swept() for each (readers/series.h). */
     bool reads_all;
     file_function *sweep;
+    bool sweeps_hosted; /* `sweep` also applies to hosted brokers, because `read` reads all groups. */
     /* With `reads_all`: the variants that the first stat after a listing reads together (listed.h). Ends with -1. */
     const int *listed_with;
     unsigned needs;

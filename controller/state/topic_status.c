@@ -7,6 +7,7 @@
 #include "controller/config/notifications.h"
 #include "controller/readers/reread.h"
 #include "controller/state/problems.h"
+#include "controller/state/sharing.h"
 #include "fs/base/clock.h"
 #include "fs/base/text.h"
 #include "fs/base/units.h"
@@ -159,6 +160,14 @@ static void append_overrides(struct state_file *f)
     }
 }
 
+/* A topic's groups are found among all groups, so the files of a glob share that reading. */
+static void read_groups_in_series(struct state_file *f)
+{
+    static const struct state_row row = {
+            "topics/T/status", .read = read_topic_groups, .sweep = sweep_topic_groups, .sweeps_hosted = true};
+    read_or_share(f, &row);
+}
+
 static void append_groups(struct state_file *f)
 {
     const char *dependents = lookup_dependents(f->topic);
@@ -166,7 +175,7 @@ static void append_groups(struct state_file *f)
         append_item(f, "GROUPS", query_format(f->query, "this is an internal topic, in which %s", dependents));
         return;
     }
-    const char *lines = read_other_file(f, read_topic_groups, 0);
+    const char *lines = read_other_file(f, read_groups_in_series, 0);
     if (append_if_unknown(f, "GROUPS"))
         return;
     g_autoptr(GString) names = g_string_new(lines);
