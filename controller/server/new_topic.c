@@ -100,7 +100,7 @@ struct fault fault_of_assignment(const struct call *call, const struct topic_ass
 struct fault fault_of_total(const struct call *call, const struct create_topic *topics, int32_t n)
 {
     __attribute__((cleanup(plan_clear))) struct plan plan = {.type = PLAN_TXN};
-    bool is_refused = partitions_refuse_for_memory(&call->server->admin, topics, (size_t)n, &plan);
+    bool is_refused = partitions_refuse_excess(&call->server->admin, topics, (size_t)n, &plan);
     return is_refused ? FAULT(call, POLICY_VIOLATION, "%s", plan.reason) : NO_FAULT;
 }
 

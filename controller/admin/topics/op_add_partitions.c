@@ -233,6 +233,6 @@ const struct operation topic_growth = {.prepare = prepare,
 void admin_add_partitions(const struct admin *a, const struct add_partitions *op, struct plan *ret)
 {
     const struct create_topic grown = {.name = op->topic, .assignment = op->assignment, .partitions = op->count};
-    if (!partitions_refuse_for_memory(a, &grown, 1, ret))
+    if (!partitions_refuse_excess(a, &grown, 1, ret))
         admin_run(a, &topic_growth, (void *)op, ret);
 }

@@ -299,7 +299,7 @@ void admin_apply_topics(const struct admin *a, const struct create_topic *wanted
             .znodes = {.validate = check_for_znodes, .execute = put_znodes, .foresee = foresee_for_znodes},
             .requests = {.validate = check_for_requests, .execute = send_requests, .rehearse = rehearse},
             .undo = undo};
-    if (partitions_refuse_for_memory(a, wanted, n, ret))
+    if (partitions_refuse_excess(a, wanted, n, ret))
         return;
     struct document d = {.wanted = wanted, .n = n};
     admin_run(a, &type, &d, ret);

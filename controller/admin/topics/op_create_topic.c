@@ -434,7 +434,7 @@ void creation_clear(struct creation *c)
 void admin_create_topic(const struct admin *a, const struct create_topic *op, struct plan *ret)
 {
     struct creation c;
-    if (partitions_refuse_for_memory(a, op, 1, ret))
+    if (partitions_refuse_excess(a, op, 1, ret))
         return;
     creation_init(&c, op);
     admin_run(a, &topic_creation, &c, ret);

@@ -184,7 +184,7 @@ void admin_create_topics(const struct admin *a, const struct create_topic *ops, 
             .znodes = {.validate = check_for_znodes, .execute = put_znodes},
             .requests = {.validate = check_for_requests, .execute = send_requests, .rehearse = rehearse},
             .undo = undo};
-    if (partitions_refuse_for_memory(a, ops, n, ret))
+    if (partitions_refuse_excess(a, ops, n, ret))
         return;
     g_autofree struct topic_change *changes = g_new(struct topic_change, n);
     struct batch b = {.topics = g_new(struct creation, n), .changes = changes, .n = n};

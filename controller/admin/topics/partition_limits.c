@@ -1,7 +1,6 @@
 #include "controller/admin/topics/partition_limits.h"
 
 #include <errno.h>
-#include "controller/admin/topics/topics.h"
 #include "controller/kafka/lookup.h"
 #include "fs/base/units.h"
 
@@ -35,12 +34,12 @@ static struct topic_size wanted_size(const struct admin *a, const struct create_
     return (struct topic_size){topic->partitions, topic->partitions * CLAMP(factor, 0, (int64_t)brokers->len)};
 }
 
-bool partitions_refuse_for_memory(const struct admin *a, const struct create_topic *topics, size_t n, struct plan *plan)
+bool partitions_refuse_excess(const struct admin *a, const struct create_topic *topics, size_t n, struct plan *plan)
 {
     int64_t added = 0; /* A count that is too high for one topic is left out, because it gets its own error later. */
     for (size_t i = 0; i < n; i++)
         if (topics[i].partitions > 0 && topics[i].partitions <= MAX_TOPIC_PARTITIONS)
-            added += MAX(topics[i].partitions - (int64_t)topic_count_partitions(a->mirror, topics[i].name), 0);
+            added += MAX(topics[i].partitions - topic_index_size(a->topics, topics[i].name).partitions, 0);
     if (added > MAX_ADDED) {
         plan_refuse(plan, EINVAL, "nothing was changed: at most %d partitions can be added at once", MAX_ADDED);
         return true;

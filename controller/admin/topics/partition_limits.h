@@ -8,5 +8,4 @@ char *partitions_why_too_many(int32_t count);
 /* Refuses the plan and returns true if these topics get more partitions than one write may add, or if a hosted cluster
  * clearly lacks the memory for them and its other ones. Once stored, such a write would make this mount and every later
  * one run out of memory. The topics may exist already. */
-bool partitions_refuse_for_memory(
-        const struct admin *a, const struct create_topic *topics, size_t n, struct plan *plan);
+bool partitions_refuse_excess(const struct admin *a, const struct create_topic *topics, size_t n, struct plan *plan);
