@@ -124,6 +124,9 @@ struct delete_topics {
     const char *topic_id; /* on kafka://, a topic with another id is not deleted; may be NULL */
 };
 void admin_delete_topics(const struct admin *a, const struct delete_topics *op, struct plan *ret);
+/* For a step of --apply: runs `n` deletions, each with its own review and plan, and sends them in one request. */
+void admin_delete_each(
+        const struct admin *a, const struct delete_topics *ops, struct review *reviews, size_t n, struct plan *ret);
 
 /* `partitions` holds struct reassignment_entry, without replicas. */
 void admin_elect_preferred_leaders(const struct admin *a, const GArray *partitions, struct plan *ret);
@@ -144,6 +147,10 @@ enum kafka_error admin_assign_replicas(const struct admin *a, struct broker_choi
 /* ---- topic and broker configurations, quotas, SCRAM credentials ---- */
 
 void admin_alter_config(const struct admin *a, const struct alter_config *op, struct plan *ret);
+/* For a step of --diff or --apply: changes the quotas of `n` entities in one request, and fills in a plan for each.
+ * `reviews` may be NULL. A change that its review stops is only validated, and its plan is refused if it is invalid. */
+void admin_alter_quotas(
+        const struct admin *a, const struct alter_config *ops, struct review *reviews, size_t n, struct plan *ret);
 
 /* ---- ACLs ---- */
 

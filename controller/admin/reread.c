@@ -28,6 +28,14 @@ bool admin_reread(const struct admin *a, const char *path, struct plan *plan)
     return refuse_if_unknown(err, why, plan);
 }
 
+bool admin_reread_topics(const struct admin *a, GPtrArray *topics, struct plan *plan)
+{
+    g_autofree char *why = NULL;
+    write_prepare_connections(a);
+    int err = query_reread_topics(a->write->query, topics, &why);
+    return refuse_if_unknown(err, why, plan);
+}
+
 enum { ITS_TOPICS_CONFIG = SCOPE_ALL + 1 };
 
 /* Says which configs, quotas and ACLs a write takes from the tree. The first row that matches counts, and a write to
@@ -42,6 +50,7 @@ static const struct {
         {"/.state/confirm", 0},
         {"/.state/groups/**", 0},
         {"/.state/held/**", 0},
+        {"/admin/delete_topics", 0}, /* Its review reads what the next row says, for each topic. */
         {"/admin/delete_topics/*", ITS_TOPICS_CONFIG | SCOPE_BROKER_CONFIGS},
         {"/admin/preferred_replica_election", 0},
         {REASSIGN_PARTITIONS, SCOPE_TOPIC_CONFIGS | SCOPE_BROKER_CONFIGS},

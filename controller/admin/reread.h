@@ -4,6 +4,8 @@
 
 /* Polls the part of the tree with `path`, once per write. If that fails, it refuses the plan and returns false. */
 bool admin_reread(const struct admin *a, const char *path, struct plan *plan);
+/* Like admin_reread() on kafka://, for only these topics. The array must own their names. */
+bool admin_reread_topics(const struct admin *a, GPtrArray *topics, struct plan *plan);
 /* Reads the configs, quotas and ACLs that a write to `path` takes from the tree, if the start of --run has left them
  * out. If no broker responds, it refuses the plan and returns false. */
 bool admin_read_needs(const struct admin *a, const char *path, struct plan *plan);

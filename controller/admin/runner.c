@@ -54,7 +54,9 @@ static bool only_rewrites_same_data(struct mirror *m, const struct txn *txn)
     return txn->n_ops > 0;
 }
 
-static void run_steps(const struct admin *a, const struct operation *type, void *op, struct plan *plan)
+/* Runs the steps that come before `execute`. Returns the way to execute, or NULL if the operation has ended. */
+static const struct operation_way *run_first_steps(
+        const struct admin *a, const struct operation *type, void *op, struct plan *plan)
 {
     bool by_requests = admin_kind(a).polled || (type->in_brokers && admin_kind(a).remote_brokers);
     const struct operation_way *way = by_requests ? &type->requests : &type->znodes;
@@ -66,24 +68,24 @@ static void run_steps(const struct admin *a, const struct operation *type, void 
     if (!way->execute)
         plan_refuse(plan, EPERM, "this source does not support the operation");
     if (!way->execute || !run_step(type->prepare, a, op, plan) || !run_step(a->guard ? type->guard : NULL, a, op, plan))
-        return;
+        return NULL;
     run_step(way->validate, a, op, plan);
     if (a->write->review && plan->type != PLAN_REFUSE)
         run_review_steps(a, type, way, op, plan);
     if (plan->type != PLAN_TXN)
-        return;
-    if (!a->as_live) {
-        way->execute(a, op, plan);
-        return;
+        return NULL;
+    if (a->as_live) {
+        record_begin(a, plan);
+        type->undo(a, op, plan);
     }
-    struct record *record = record_begin(a, plan);
-    g_autofree char *warnings = g_strdup(plan->reason);
-    type->undo(a, op, plan);
-    if (run_step(way->execute, a, op, plan)) {
-        if (!by_requests && !way->acts_at_once && only_rewrites_same_data(a->mirror, plan->txn))
-            record_forget_undo(record);
-        return;
-    }
+    return way;
+}
+
+/* Corrects the record and the reason after `execute` has failed. `warnings` are those that the plan had before. */
+static void note_failure(
+        const struct admin *a, const struct operation *type, void *op, const char *warnings, struct plan *plan)
+{
+    struct record *record = plan->record;
     if (record->applied || record->in_doubt)
         plan->refusal = REFUSAL_FINAL;
     if (record->contradicted || (record->applied && !record->in_doubt)) {
@@ -97,6 +99,38 @@ static void run_steps(const struct admin *a, const struct operation *type, void 
         return;
     log_warnings(a, warnings);
     plan_refuse(plan, plan->err, "%s (a part of the change was applied)", plan->reason);
+}
+
+static void run_steps(const struct admin *a, const struct operation *type, void *op, struct plan *plan)
+{
+    const struct operation_way *way = run_first_steps(a, type, op, plan);
+    if (!way)
+        return;
+    g_autofree char *warnings = g_strdup(plan->reason);
+    way->execute(a, op, plan);
+    if (!a->as_live)
+        return;
+    if (plan->type != PLAN_TXN)
+        note_failure(a, type, op, warnings, plan);
+    else if (way == &type->znodes && !way->acts_at_once && only_rewrites_same_data(a->mirror, plan->txn))
+        record_forget_undo(plan->record);
+}
+
+void admin_run_batch(
+        const struct admin *a, const struct operation *type, batch_step *execute, struct batch_item *items, size_t n)
+{
+    size_t due = 0;
+    for (size_t i = 0; i < n; i++) {
+        a->write->review = items[i].review;
+        if (run_first_steps(a, type, items[i].op, items[i].plan))
+            items[due++] = items[i];
+    }
+    a->write->review = NULL;
+    if (due > 0)
+        execute(a, items, due);
+    for (size_t i = 0; i < due; i++)
+        if (items[i].plan->type != PLAN_TXN)
+            note_failure(a, type, items[i].op, NULL, items[i].plan);
 }
 
 void admin_run(const struct admin *a, const struct operation *type, void *op, struct plan *plan)

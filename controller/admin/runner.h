@@ -36,6 +36,18 @@ struct operation {
 /* Runs the steps of `type` on the state `op`. If `plan` already has a transaction, the operation adds to it. */
 void admin_run(const struct admin *a, const struct operation *type, void *op, struct plan *plan);
 
+/* One of several changes that share their requests. Each has its own review, outcome and record. */
+struct batch_item {
+    void *op;
+    struct review *review; /* may be NULL */
+    struct plan *plan;
+};
+typedef void batch_step(const struct admin *a, const struct batch_item *items, size_t n);
+/* Like admin_run() for each item, in a step of --apply. A single call of `execute` replaces the operation's own step,
+ * and gets the items that have passed the earlier steps. The array is overwritten. */
+void admin_run_batch(
+        const struct admin *a, const struct operation *type, batch_step *execute, struct batch_item *items, size_t n);
+
 /* If the query has failed, moves the failure into the plan as a refusal, and returns true. */
 bool refuse_if_query_failed(struct query *q, struct plan *plan);
 

@@ -71,11 +71,13 @@ static bool take_error(Request *r, const struct result *result)
 
 static const struct result incomplete = {.code = KERR_UNKNOWN_SERVER_ERROR, .message = "the response lacks results"};
 
-GArray *writer_call(
-        const struct admin *a, int32_t broker, Request *r, size_t n, const char *const *names, struct plan *plan)
+GArray *writer_call_each(const struct admin *a, int32_t broker, Request *r, size_t n, const char *const *names,
+        struct plan *const *plans)
 {
     const struct route route = query_route(a->write->query, broker);
-    r->question.writes = plan->record->sent = true;
+    r->question.writes = true;
+    for (size_t i = 0; i < MAX(n, 1); i++)
+        plans[i]->record->sent = true;
     query_forget_facts(a->write->query);
     GArray *results = request_call(r, &route) ? request_results(r) : g_array_new(FALSE, FALSE, sizeof(struct result));
     const struct result *first = results->len > 0 ? &g_array_index(results, struct result, 0) : NULL;
@@ -84,13 +86,25 @@ GArray *writer_call(
         return results;
     bool unknown = r->response ? take_error(r, of_whole ? first : &incomplete) : r->question.sent;
     for (size_t i = 0; unknown && i < n; i++)
-        outcome_unknown(plan, names ? names[i] : NULL);
-    report_failure(a, r, unknown, r->question.sent || r->response ? NULL : "not sent", plan);
+        outcome_unknown(plans[i], names ? names[i] : NULL);
+    for (size_t i = 0; i < MAX(n, 1); i++)
+        if (i == 0 || plans[i] != plans[i - 1])
+            report_failure(a, r, unknown, r->question.sent || r->response ? NULL : "not sent", plans[i]);
     return g_array_set_size(results, 0);
+}
+
+GArray *writer_call(
+        const struct admin *a, int32_t broker, Request *r, size_t n, const char *const *names, struct plan *plan)
+{
+    g_autofree struct plan **plans = g_new(struct plan *, MAX(n, 1));
+    for (size_t i = 0; i < MAX(n, 1); i++)
+        plans[i] = plan;
+    return writer_call_each(a, broker, r, n, names, plans);
 }
 
 bool writer_result(const struct admin *a, Request *r, const struct result *result, const char *name, struct plan *plan)
 {
+    result = result ? result : &incomplete;
     bool unknown = take_error(r, result);
     const char *hint = error_meaning(result->code).hint;
     if (unknown)

@@ -23,7 +23,10 @@ void writer_send(
  * If the whole request fails, it reports that and returns an empty array. */
 GArray *writer_call(
         const struct admin *a, int32_t broker, Request *r, size_t n, const char *const *names, struct plan *plan);
-/* Reports the result of one item. Returns false if the item has failed. */
+/* Like writer_call(), with a plan for each item, and at least one. Neighbours can share a plan. */
+GArray *writer_call_each(const struct admin *a, int32_t broker, Request *r, size_t n, const char *const *names,
+        struct plan *const *plans);
+/* Reports the result of one item, which is NULL if the response lacks it. Returns false if the item has failed. */
 bool writer_result(const struct admin *a, Request *r, const struct result *result, const char *name, struct plan *plan);
 
 struct error_advice {

@@ -433,9 +433,9 @@ int read_topics(struct reader *r, const char *only, sent_requests *sent, bool fr
     return err;
 }
 
-/* ---- topics that have just been created ---- */
+/* ---- topics that are read by their names ---- */
 
-void send_new_topics(struct reader *r, const GPtrArray *names, sent_requests *sent)
+void send_named_topics(struct reader *r, const GPtrArray *names, sent_requests *sent)
 {
     Request *request = metadata_request();
     for (guint i = 0; i < names->len; i++)
@@ -443,7 +443,7 @@ void send_new_topics(struct reader *r, const GPtrArray *names, sent_requests *se
     reader_send(r, sent, request, CLIENT_LARGE_RESPONSE);
 }
 
-int read_new_topics(struct reader *r, Request *request, char **ret_why)
+int read_named_topics(struct reader *r, Request *request, char **ret_why)
 {
     const struct MetadataResponse *m = connection_wait(&r->connection, request);
     if (!m && request->err == EOPNOTSUPP) {
@@ -455,8 +455,9 @@ int read_new_topics(struct reader *r, Request *request, char **ret_why)
         return explain(ETIMEDOUT, ret_why, "%s", request->why);
     tidy_response(m);
     WIRE_FOREACH (t, m->Topics)
-        if (is_described(t))
-            remove_topics(r, m, t->Name); /* an earlier topic of that name */
+        if (t->Name && path_valid_name(t->Name))
+            remove_if_gone(r, m, t->Name);
+    update_publish(&r->update); /* A new topic of the same name must get new nodes. */
     read_brokers(r, m, NULL);
     return set_topics(r, m, NULL, /* fresh_moves= */ false, ret_why);
 }

@@ -51,7 +51,7 @@ struct reader_config {
 /* What is read in one go. */
 struct part {
     char *path;
-    GPtrArray *topics; /* only these of PART_TOPIC_CONFIGS, or these new ones of PART_TOPICS; else NULL */
+    GPtrArray *topics; /* only these of PART_TOPIC_CONFIGS or PART_TOPICS; else NULL */
 };
 struct part *part_new(const char *path);
 void part_free(void *part);

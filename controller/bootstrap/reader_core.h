@@ -88,9 +88,9 @@ void send_bare_topic(struct reader *r, const char *only, sent_requests *sent);
  * configuration is read too; then EACCES if this user may not describe it. `fresh_moves`: read_moves() came just
  * before. */
 int read_topics(struct reader *r, const char *only, sent_requests *sent, bool fresh_moves, char **ret_why);
-/* Adds those of the named topics that exist. */
-void send_new_topics(struct reader *r, const GPtrArray *names, sent_requests *sent);
-int read_new_topics(struct reader *r, Request *request, char **ret_why);
+/* Adds those of the named topics that exist, and removes the others. */
+void send_named_topics(struct reader *r, const GPtrArray *names, sent_requests *sent);
+int read_named_topics(struct reader *r, Request *request, char **ret_why);
 
 /* ---- read_configs.c ---- */
 Request *topic_configs_send(struct reader *r, const char *const *names, guint n);

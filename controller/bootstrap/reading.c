@@ -13,7 +13,7 @@
 #include "fs/base/explain.h"
 #include "fs/tree/path.h"
 
-enum part_kind { OF_SLICE, OF_TOPICS, OF_NEW_TOPICS, OF_BROKERS, OF_LISTED, OF_QUOTAS, OF_ACLS };
+enum part_kind { OF_SLICE, OF_TOPICS, OF_NAMED_TOPICS, OF_BROKERS, OF_LISTED, OF_QUOTAS, OF_ACLS };
 
 struct part_reading {
     const struct part *part;
@@ -51,7 +51,7 @@ static struct part_reading classify(const struct reader *r, const struct part *p
     g_autofree char *name = path_component(p->path, 2);
     bool names_topic = path_is_under(p->path, PART_TOPICS) || path_is_under(p->path, PART_TOPIC_CONFIGS);
     if (p->topics)
-        return (struct part_reading){.part = p, .kind = strcmp(p->path, PART_TOPICS) == 0 ? OF_NEW_TOPICS : OF_SLICE};
+        return (struct part_reading){.part = p, .kind = strcmp(p->path, PART_TOPICS) == 0 ? OF_NAMED_TOPICS : OF_SLICE};
     if (names_topic && name && !topic_name_why_bad(name))
         return (struct part_reading){.part = p, .kind = OF_TOPICS, .name = g_steal_pointer(&name)};
     if (names_topic || needs_moves(p->path))
@@ -79,8 +79,8 @@ static void send_part(struct reader *r, struct part_reading *p)
         else
             send_topics(r, p->name, p->sent);
         break;
-    case OF_NEW_TOPICS:
-        send_new_topics(r, topics, p->sent);
+    case OF_NAMED_TOPICS:
+        send_named_topics(r, topics, p->sent);
         break;
     case OF_BROKERS:
         reader_send(r, p->sent, metadata_request(), SMALL_TIMEOUT_MS);
@@ -114,8 +114,8 @@ static int read_part(struct reader *r, const struct part_reading *p, char **ret_
         return topic_configs_receive(r, p->sent->pdata[0], ret_why);
     case OF_TOPICS:
         return read_topics(r, p->name, p->sent, needs_moves(path) && omission_of(r, REASSIGN_PARTITIONS) == 0, ret_why);
-    case OF_NEW_TOPICS:
-        return read_new_topics(r, p->sent->pdata[0], ret_why);
+    case OF_NAMED_TOPICS:
+        return read_named_topics(r, p->sent->pdata[0], ret_why);
     case OF_BROKERS:
         return read_broker_part(r, p, ret_why);
     case OF_LISTED:

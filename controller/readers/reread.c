@@ -46,6 +46,11 @@ int query_reread(struct query *q, const char *path, char **ret_why)
     return result->err == 0 ? 0 : explain(result->err, ret_why, "%s", result->why);
 }
 
+int query_reread_topics(struct query *q, GPtrArray *topics, char **ret_why)
+{
+    return take_reading(q, poller_read_some(q->readers->config.poller, PART_TOPICS, topics, deadline_of(q)), ret_why);
+}
+
 int query_reread_topic_configs(struct query *q, GPtrArray *topics, char **ret_why)
 {
     if (q->has_fresh_tree)

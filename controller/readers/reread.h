@@ -10,7 +10,9 @@ enum { OPERATION_MS = 28000 };
 /* Polls the part of a polled tree that contains `path`, at most once for each query and path. Returns 0, or an errno
  * with a reason. Does nothing for any other tree. */
 int query_reread(struct query *q, const char *path, char **ret_why);
-/* Polls the configs of these topics, at every call. The array must own the names. The tree must be a polled one. */
+/* These poll the topics, without their moves, or their configs. They do so at every call. The array must own the
+ * names, and the tree must be a polled one. */
+int query_reread_topics(struct query *q, GPtrArray *topics, char **ret_why);
 int query_reread_topic_configs(struct query *q, GPtrArray *topics, char **ret_why);
 struct scope;
 /* Reads the configs, quotas and ACLs of `needs` that a polled tree has not read yet, as after the start of --run. The

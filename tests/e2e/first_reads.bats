@@ -72,6 +72,7 @@ echo log.retention.ms=7 >>config/brokers/\<default\>
 echo producer_byte_rate= >>config/clients/app
 echo 'Deny Read * User:anna' >>kafka-acl/Topic/orders
 mkdir admin/delete_topics/orders
+echo '{"version":1,"topics":["orders","other"]}' >admin/delete_topics/.data
 mkdir brokers/topics/orders/partitions/1
 echo '{"partitions":1}' >brokers/topics/new
 echo '{"topics":{"orders":{"partitions":1,"config":{"flush.ms":"7"}}}}' >.state/admin/create_topics
@@ -177,6 +178,13 @@ with_few_rights() {
         echo flush.ms=7 >>"$H/config/topics/orders"; cat "$H/.state/settled" >/dev/null
         cat "$P/copy" >config/topics/orders'
     [[ $output == *'this reverts flush.ms'* ]]
+}
+
+@test "a list of deletions reads no settings, and its topics are gone when the write returns" {
+    run -0 first write 'echo "{\"version\":1,\"topics\":[\"orders\",\"other\"]}" >admin/delete_topics/.data
+        test ! -e brokers/topics/orders && test ! -e brokers/topics/other && test ! -e config/topics/other'
+    is "$(sent DeleteTopics) $(sent DescribeAcls) $(sent DescribeClientQuotas)" '1 0 0'
+    run -1 grep -aE 'orders|other' "$P/bytes.DescribeConfigs"
 }
 
 @test "a topic that is deleted before its first reading has no file" {

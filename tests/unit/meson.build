@@ -84,7 +84,7 @@ wrapped = {
     'admin/new_target': ['client_ask', 'client_endpoint', 'g_get_monotonic_time', 'g_usleep', 'poller_read',
         'poller_await_moves'],
     'admin/operations': ['client_ask', 'client_endpoint', 'client_principal', 'g_get_monotonic_time', 'g_usleep',
-        'poller_read', 'poller_await_moves'],
+        'poller_read', 'poller_read_some', 'poller_await_moves'],
     'bootstrap/connection': ['client_ask', 'g_get_monotonic_time', 'g_usleep'],
     'client/addresses': ['getaddrinfo'],
     'store/zookeeper': ['monotonic_ms', 'poll'],

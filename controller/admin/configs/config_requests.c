@@ -34,9 +34,10 @@ static void add_entity(
             type, is_address ? in_tree : quota_entity_name(memory, in_tree)};
 }
 
-static void fill_alter_quotas(void *request, struct arena *memory, const struct proposal *p)
+void proposal_add_quotas(Request *r, const struct proposal *p)
 {
-    struct AlterClientQuotasRequest *body = request;
+    struct arena *memory = r->memory;
+    struct AlterClientQuotasRequest *body = r->body;
     struct AlterClientQuotasRequest_EntryData *entry = wire_add(memory, body->Entries);
     const struct config_entity *e = p->entity;
     body->ValidateOnly = !p->apply;
@@ -44,7 +45,7 @@ static void fill_alter_quotas(void *request, struct arena *memory, const struct 
     if (e->client)
         add_entity(entry, memory, "client-id", e->client);
     for (guint i = 0; i < p->changed->len; i++) {
-        const char *key = p->changed->pdata[i], *value = g_hash_table_lookup(p->config, key);
+        const char *key = request_text(r, p->changed->pdata[i]), *value = g_hash_table_lookup(p->config, key);
         if (value || p->apply)
             *wire_add(memory, entry->Ops) = (struct AlterClientQuotasRequest_OpData){
                     .Key = key, .Value = value ? g_ascii_strtod(value, NULL) : 0, .Remove = !value};
@@ -56,7 +57,7 @@ Request *proposal_request(const struct proposal *p)
     bool is_quota = !config_cluster_judges(p->entity);
     Request *r = request_new(is_quota ? &AlterClientQuotasRequest_message : &IncrementalAlterConfigsRequest_message, 0);
     if (is_quota)
-        fill_alter_quotas(r->body, r->memory, p);
+        proposal_add_quotas(r, p);
     else
         proposal_add_configs(r, p);
     return r;

@@ -11,10 +11,12 @@ struct proposal {
     bool apply; /* if false, the broker only validates the change */
 };
 
-/* Returns an IncrementalAlterConfigs or AlterClientQuotas request, which borrows the keys and values. */
+/* Returns an IncrementalAlterConfigs or AlterClientQuotas request, which borrows the values. */
 Request *proposal_request(const struct proposal *p);
 /* Adds a topic or broker to an IncrementalAlterConfigs request, which borrows the values. */
 void proposal_add_configs(Request *r, const struct proposal *p);
+/* Adds a user, client or IP address to an AlterClientQuotas request. */
+void proposal_add_quotas(Request *r, const struct proposal *p);
 /* Returns an AlterUserScramCredentials request for one mechanism of a user. The request borrows `c`. If `c` is NULL,
  * the request deletes the credential. */
 Request *credential_request(const struct config_entity *user, int8_t mechanism, const struct credential *c);

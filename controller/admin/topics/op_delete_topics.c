@@ -1,6 +1,7 @@
 /* Deleting topics. */
 #include "controller/admin/record.h"
 #include "controller/admin/topics/awaited_deletions.h"
+#include "controller/admin/topics/dead_holders.h"
 #include "controller/admin/topics/missing_topic.h"
 #include "controller/admin/undo.h"
 #include "controller/admin/writer.h"
@@ -10,13 +11,13 @@
 #include "fs/base/units.h"
 #include "fs/tree/path.h"
 
-enum { PROBE_MS = 4000 };
 #define TERM_OF_MESSAGES "whether topic %s has messages"
 
 struct deletion {
     const char *name;
     struct topic_assignment *topic; /* NULL if the topic does not exist */
     enum { DUE, FAILED, DELETED, ID_UNKNOWN, ONLY_DIRECTORY } state;
+    struct plan *plan; /* gets the outcome; the topics of one write share it */
 };
 
 struct deletions {
@@ -121,6 +122,8 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     for (size_t i = 0; i < d->op->n; i++) {
         const char *name = d->op->names[i];
         g_autofree char *marker = path_join("/admin/delete_topics", name);
+        if (!admin_read_needs(a, marker, plan))
+            return;
         review_claim(a->write->review, marker, NULL);
         review_bind(a->write->review, marker + 1, "marked");
         review_bind_topic(a, name);
@@ -222,8 +225,9 @@ static bool is_replaced(const struct topic_assignment *old, const struct topic_a
 
 /* Compares `d->topic`, which the mount showed before the tree was refreshed, with the current topic. The deletion stays
  * DUE only if that is still the same topic, and has `topic_id` unless that is NULL. */
-static void check_still_same_topic(const struct admin *a, const char *topic_id, struct deletion *d, struct plan *plan)
+static void check_still_same_topic(const struct admin *a, const char *topic_id, struct deletion *d)
 {
+    struct plan *plan = d->plan;
     g_autoptr(TopicAssignment) shown = d->topic;
     d->topic = topic_assignment_read(a->mirror, d->name, NULL);
     bool has_other_id = d->topic && topic_id && strcmp(topic_id, d->topic->topic_id) != 0;
@@ -245,24 +249,27 @@ static void check_still_same_topic(const struct admin *a, const char *topic_id, 
     }
 }
 
-static struct deletion *find_deletion(
-        const GPtrArray *due, const struct DeleteTopicsResponse_DeletableTopicResult *result)
+/* Returns a table from the id and from the name of each topic to its result. A response can lack either. */
+static GHashTable *index_results(const GArray *results)
 {
-    char id[23];
-    uuid_to_text(result->TopicId.bytes, id);
-    for (guint i = 0; i < due->len; i++) {
-        struct deletion *d = due->pdata[i];
-        if (d->state == DUE && (strcmp(d->topic->topic_id, id) == 0 || g_strcmp0(d->name, result->Name) == 0))
-            return d;
+    GHashTable *index = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    for (guint i = 0; i < results->len; i++) {
+        struct result *result = &g_array_index(results, struct result, i);
+        char id[23];
+        uuid_to_text(((const struct DeleteTopicsResponse_DeletableTopicResult *)result->item)->TopicId.bytes, id);
+        g_hash_table_replace(index, g_strdup(id), result);
+        if (result->topic)
+            g_hash_table_replace(index, g_strdup(result->topic), result);
     }
-    return NULL;
+    return index;
 }
 
 /* Sends the deletions that are DUE. Returns true if some were throttled and can now be sent again. Under
  * --apply, the caller waits for the quota instead. */
-static bool send_due(const struct admin *a, const GPtrArray *all, struct plan *plan)
+static bool send_due(const struct admin *a, const GPtrArray *all)
 {
     g_autoptr(Request) r = request_new(&DeleteTopicsRequest_message, 0);
+    g_autoptr(GPtrArray) plans = g_ptr_array_new();
     struct DeleteTopicsRequest *body = r->body;
     r->error_if_repeated = KERR_UNKNOWN_TOPIC_OR_PARTITION;
     body->TimeoutMs = writer_timeout_ms(a);
@@ -274,81 +281,31 @@ static bool send_due(const struct admin *a, const GPtrArray *all, struct plan *p
         uuid_to_bytes(d->topic->topic_id, state->TopicId.bytes);
         state->Name = d->topic->topic_id[0] ? NULL : d->name;
         *wire_add(r->memory, body->TopicNames) = d->name; /* Versions before 6 use this field instead. */
+        g_ptr_array_add(plans, d->plan);
     }
-    if (body->Topics.n == 0)
+    if (plans->len == 0)
         return false;
-    g_autoptr(GArray) results = writer_call(a, TO_CONTROLLER, r, (size_t)body->Topics.n, body->TopicNames.items, plan);
+    g_autoptr(GArray) results =
+            writer_call_each(a, TO_CONTROLLER, r, plans->len, body->TopicNames.items, (struct plan **)plans->pdata);
+    g_autoptr(GHashTable) index = index_results(results);
     bool again = false;
     if (a->write->is_step && request_throttle_ms(r) > 0)
         a->write->throttled_ms = monotonic_ms() + request_throttle_ms(r);
-    for (guint i = 0; i < results->len; i++) {
-        struct result *result = &g_array_index(results, struct result, i);
-        struct deletion *d = find_deletion(all, result->item);
-        if (result->code == KERR_THROTTLING_QUOTA_EXCEEDED && !a->write->is_step &&
-                (again || request_outwait_throttle(r, query_route(a->write->query, TO_CONTROLLER).deadline_ms))) {
+    for (guint i = 0; results->len > 0 && i < all->len; i++) {
+        struct deletion *d = all->pdata[i];
+        if (d->state != DUE)
+            continue;
+        const struct result *result =
+                g_hash_table_lookup(index, d->topic->topic_id) ?: g_hash_table_lookup(index, d->name);
+        if (result && result->code == KERR_THROTTLING_QUOTA_EXCEEDED && !a->write->is_step &&
+                (again || request_outwait_throttle(r, query_route(a->write->query, TO_CONTROLLER).deadline_ms)))
             again = true;
-            continue;
-        }
-        if (d && result->code == KERR_UNKNOWN_TOPIC_ID) {
+        else if (result && result->code == KERR_UNKNOWN_TOPIC_ID)
             d->state = ID_UNKNOWN;
-            continue;
-        }
-        bool deleted = writer_result(a, r, result, d ? d->name : result->topic, plan);
-        if (d)
-            d->state = deleted ? DELETED : FAILED;
+        else
+            d->state = writer_result(a, r, result, d->name, d->plan) ? DELETED : FAILED;
     }
     return again;
-}
-
-static bool has_replica_on(const struct topic_assignment *t, int32_t broker)
-{
-    for (guint i = 0; i < t->partitions->len; i++)
-        if (broker_ids_contain(g_array_index(t->partitions, struct partition_assignment, i).replicas, broker))
-            return true;
-    return false;
-}
-
-/* Sends ApiVersions to each broker that holds a replica, because a dead broker stays in Metadata for some seconds.
- * `probes` maps a broker id to its Request. */
-static void probe_holders(const struct admin *a, const struct topic_assignment *t, GHashTable *probes)
-{
-    for (guint i = 0; i < t->partitions->len; i++) {
-        const struct broker_ids *ids = g_array_index(t->partitions, struct partition_assignment, i).replicas;
-        for (uint32_t k = 0; k < ids->n; k++) {
-            if (g_hash_table_contains(probes, GINT_TO_POINTER(ids->id[k])))
-                continue;
-            Request *r = api_versions_request();
-            query_send_now(a->write->query, ids->id[k], r, PROBE_MS);
-            g_hash_table_insert(probes, GINT_TO_POINTER(ids->id[k]), r);
-        }
-    }
-}
-
-static const char *describe_broker_return(const struct admin *a)
-{
-    const struct dialect now = dialect_of(a->write->query->tree);
-    if (!admin_is_kraft(a))
-        return "the deletion finishes when the broker returns";
-    if (dialect_keeps_strays(&now))
-        return "it will keep their data in -stray directories, which you must remove";
-    return "before Kafka 3.7, it deletes their data when it returns; a later version keeps the data in -stray "
-           "directories, which you must remove";
-}
-
-/* Returns a warning (char *) for each broker that holds a replica and has not answered its probe. */
-static GPtrArray *find_dead_holders(
-        const struct admin *a, const char *name, const struct topic_assignment *t, GHashTable *probes)
-{
-    GPtrArray *warnings = g_ptr_array_new_with_free_func(g_free);
-    GHashTableIter it;
-    gpointer id, probe;
-    g_hash_table_iter_init(&it, probes);
-    while (g_hash_table_iter_next(&it, &id, &probe))
-        if (!request_await_response(probe) && ((Request *)probe)->err == ETIMEDOUT &&
-                has_replica_on(t, GPOINTER_TO_INT(id)))
-            g_ptr_array_add(warnings, g_strdup_printf("broker %d holds replicas of %s and is down: %s",
-                                              GPOINTER_TO_INT(id), name, describe_broker_return(a)));
-    return warnings;
 }
 
 static void report_dead_holders(const struct admin *a, const struct deletion *d, GHashTable *probes)
@@ -359,23 +316,12 @@ static void report_dead_holders(const struct admin *a, const struct deletion *d,
         journal_error(a->errors, 0, path, "%s", (char *)warnings->pdata[i]);
 }
 
-static bool has_unregistered_holder(struct mirror *m, const struct topic_assignment *t)
-{
-    for (guint i = 0; i < t->partitions->len; i++) {
-        const struct broker_ids *ids = g_array_index(t->partitions, struct partition_assignment, i).replicas;
-        for (uint32_t k = 0; k < ids->n; k++)
-            if (!lookup_is_registered(m, ids->id[k]))
-                return true;
-    }
-    return false;
-}
-
 /* Warns of the dead brokers that hold replicas. It probes brokers only if one is not registered, or if the preview is
  * incomplete. A complete preview shows that each registered broker with a replica has just reported its log sizes. */
 static void foresee_dead_holders(const struct admin *a, void *state, struct plan *plan)
 {
     const struct delete_topics *op = ((struct deletions *)state)->op;
-    g_autoptr(GHashTable) probes = g_hash_table_new_full(NULL, NULL, NULL, (GDestroyNotify)request_free);
+    g_autoptr(GHashTable) probes = probes_new();
     for (size_t i = 0; i < op->n; i++) {
         g_autoptr(TopicAssignment) t = topic_assignment_read(a->mirror, op->names[i], NULL);
         if (!t || !(a->write->review->doubt || has_unregistered_holder(a->mirror, t)))
@@ -406,23 +352,24 @@ static bool shows_deletions(struct mirror *m, const void *arg)
 
 /* An unknown id counts as deleted once the topic is no longer listed, because a broker forwards the request again when
  * the controller changes. */
-static void judge_unknown_ids(const struct admin *a, const struct deletions *state, struct plan *plan)
+static void judge_unknown_ids(const struct admin *a, const char *part, const GPtrArray *all)
 {
     g_autofree char *why = NULL;
-    for (guint i = 0, judged = 0; i < state->all->len; i++) {
-        struct deletion *d = state->all->pdata[i];
+    for (guint i = 0, judged = 0; i < all->len; i++) {
+        struct deletion *d = all->pdata[i];
         if (d->state != ID_UNKNOWN)
             continue;
         if (judged++ == 0)
-            why = admin_poll_until(a, state->part, shows_deletions, state->all);
+            why = admin_poll_until(a, part, shows_deletions, all);
         d->state = is_listed(a->mirror, d) ? FAILED : DELETED;
         if (d->state == DELETED) {
-            outcome_done(plan, d->name);
+            outcome_done(d->plan, d->name);
         } else if (why) {
-            outcome_unknown(plan, d->name);
-            outcome_failed(a, plan, ETIMEDOUT, "%s: the outcome is unknown after UNKNOWN_TOPIC_ID: %s", d->name, why);
+            outcome_unknown(d->plan, d->name);
+            outcome_failed(
+                    a, d->plan, ETIMEDOUT, "%s: the outcome is unknown after UNKNOWN_TOPIC_ID: %s", d->name, why);
         } else {
-            outcome_failed(a, plan, EIO, "%s: Kafka answered UNKNOWN_TOPIC_ID, but still lists the topic", d->name);
+            outcome_failed(a, d->plan, EIO, "%s: Kafka answered UNKNOWN_TOPIC_ID, but still lists the topic", d->name);
         }
     }
 }
@@ -433,7 +380,7 @@ static void save_shown_topics(const struct admin *a, void *state, struct plan *p
     const struct deletions *all = state;
     for (size_t i = 0; i < all->op->n; i++) {
         const char *name = all->op->names[i];
-        const struct deletion d = {name, topic_assignment_read(a->mirror, name, NULL), DUE};
+        const struct deletion d = {name, topic_assignment_read(a->mirror, name, NULL), DUE, plan};
         g_ptr_array_add(all->all, g_memdup2(&d, sizeof d));
     }
 }
@@ -462,45 +409,102 @@ static void report_directories(const GPtrArray *all, struct plan *plan)
         record_forget_undo(plan->record);
 }
 
+/* Sends the deletions that are DUE, and warns of their dead brokers. It adds the requests for that to `probes`. */
+static void delete_due(const struct admin *a, const char *part, const GPtrArray *all, GHashTable *probes)
+{
+    for (guint i = 0; i < all->len; i++)
+        if (((const struct deletion *)all->pdata[i])->state == DUE)
+            probe_holders(a, ((const struct deletion *)all->pdata[i])->topic, probes);
+    while (send_due(a, all))
+        continue;
+    judge_unknown_ids(a, part, all);
+    for (guint i = 0; i < all->len; i++) {
+        const struct deletion *d = all->pdata[i];
+        if (d->state == DELETED || (d->topic && g_hash_table_contains(d->plan->record->unknown, d->name)))
+            report_dead_holders(a, d, probes);
+    }
+}
+
+/* Returns the names by which to poll a list of topics, or NULL to poll `part`. Only the latter reads the moves, which a
+ * deletion can end. */
+static GPtrArray *names_to_poll(const struct admin *a, const struct delete_topics *op)
+{
+    if (op->n == 1 || mirror_exists(a->mirror, REASSIGN_PARTITIONS))
+        return NULL;
+    GPtrArray *names = g_ptr_array_new_with_free_func(g_free);
+    for (size_t i = 0; i < op->n; i++)
+        g_ptr_array_add(names, g_strdup(op->names[i]));
+    return names;
+}
+
 static void send_requests(const struct admin *a, void *state, struct plan *plan)
 {
     const GPtrArray *all = ((struct deletions *)state)->all;
     const char *path = ((struct deletions *)state)->part;
-    g_autoptr(GHashTable) probes = g_hash_table_new_full(NULL, NULL, NULL, (GDestroyNotify)request_free);
+    g_autoptr(GHashTable) probes = probes_new();
+    g_autoptr(GPtrArray) names = names_to_poll(a, ((struct deletions *)state)->op);
     /* Refresh the tree unless review() has done so. A second refresh could find a topic that the preview lacks. */
-    bool due = a->write->review || admin_reread(a, path, plan);
-    for (guint i = 0; due && i < all->len; i++) {
-        struct deletion *d = all->pdata[i];
-        check_still_same_topic(a, ((struct deletions *)state)->op->topic_id, d, plan);
-        if (d->state == DUE)
-            probe_holders(a, d->topic, probes);
-    }
+    if (!a->write->review && !(names ? admin_reread_topics(a, names, plan) : admin_reread(a, path, plan)))
+        return;
+    for (guint i = 0; i < all->len; i++)
+        check_still_same_topic(a, ((struct deletions *)state)->op->topic_id, all->pdata[i]);
     if (plan->type == PLAN_REFUSE) /* One bad topic stops all deletions. */
         return;
-    while (due)
-        due = send_due(a, all, plan);
-    judge_unknown_ids(a, state, plan);
-    for (guint i = 0; i < all->len; i++) {
-        const struct deletion *d = all->pdata[i];
-        if (d->state == DELETED || (d->topic && g_hash_table_contains(plan->record->unknown, d->name)))
-            report_dead_holders(a, d, probes);
-    }
+    delete_due(a, path, all, probes);
     if (plan->type == PLAN_TXN)
         report_directories(all, plan);
     plan->result_op = SIZE_MAX;
-    admin_await_shown(a, path, shows_deletions, all, plan);
+    admin_await_topics(a, path, names, shows_deletions, all, plan);
     if (a->deletions && !admin_is_kraft(a))
         await_deletions(a, all, probes);
 }
 
+static void send_batch(const struct admin *a, const struct batch_item *items, size_t n)
+{
+    g_autoptr(GHashTable) probes = probes_new();
+    g_autoptr(GPtrArray) all = g_ptr_array_new();
+    for (size_t i = 0; i < n; i++) {
+        const struct deletions *one = items[i].op;
+        check_still_same_topic(a, one->op->topic_id, one->all->pdata[0]);
+        g_ptr_array_add(all, one->all->pdata[0]);
+    }
+    delete_due(a, "/brokers/topics", all, probes);
+}
+
+static const struct operation topic_deletion = {.guard = guard,
+        .review = review,
+        .znodes = {.validate = check_for_znodes, .execute = put_markers},
+        .requests = {.validate = save_shown_topics, .execute = send_requests, .foresee = foresee_dead_holders},
+        .undo = undo};
+
+static struct deletions deletions_of(const struct delete_topics *op)
+{
+    char *part = op->n == 1 ? path_join("/brokers/topics", op->names[0]) : g_strdup("/brokers/topics");
+    return (struct deletions){op, part, g_ptr_array_new_with_free_func(deletion_free)};
+}
+
+static void deletions_clear(struct deletions *d)
+{
+    g_free(d->part);
+    g_ptr_array_unref(d->all);
+}
+
 void admin_delete_topics(const struct admin *a, const struct delete_topics *op, struct plan *ret)
 {
-    static const struct operation type = {.guard = guard,
-            .review = review,
-            .znodes = {.validate = check_for_znodes, .execute = put_markers},
-            .requests = {.validate = save_shown_topics, .execute = send_requests, .foresee = foresee_dead_holders},
-            .undo = undo};
-    g_autofree char *part = op->n == 1 ? path_join("/brokers/topics", op->names[0]) : g_strdup("/brokers/topics");
-    g_autoptr(GPtrArray) all = g_ptr_array_new_with_free_func(deletion_free);
-    admin_run(a, &type, &(struct deletions){op, part, all}, ret);
+    __attribute__((cleanup(deletions_clear))) struct deletions state = deletions_of(op);
+    admin_run(a, &topic_deletion, &state, ret);
+}
+
+void admin_delete_each(
+        const struct admin *a, const struct delete_topics *ops, struct review *reviews, size_t n, struct plan *ret)
+{
+    g_autofree struct deletions *states = g_new(struct deletions, n);
+    g_autofree struct batch_item *items = g_new(struct batch_item, n);
+    for (size_t i = 0; i < n; i++) {
+        states[i] = deletions_of(&ops[i]);
+        items[i] = (struct batch_item){&states[i], &reviews[i], &ret[i]};
+    }
+    admin_run_batch(a, &topic_deletion, send_batch, items, n);
+    for (size_t i = 0; i < n; i++)
+        deletions_clear(&states[i]);
 }

@@ -196,6 +196,12 @@ struct reading __wrap_poller_read(struct poller *poller, const char *path, int64
     return (struct reading){.connected = true, .broker = 1};
 }
 
+struct reading __wrap_poller_read_some(struct poller *poller, const char *path, GPtrArray *topics, int64_t deadline_ms);
+struct reading __wrap_poller_read_some(struct poller *poller, const char *path, GPtrArray *topics, int64_t deadline_ms)
+{
+    return __wrap_poller_read(poller, path, deadline_ms);
+}
+
 static int begin(void **state)
 {
     static const char *const nodes[][2] = {
