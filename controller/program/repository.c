@@ -193,7 +193,7 @@ static int compare(struct command_state *s, const struct comparison_scope *scope
 {
     const struct admin *a = scope->admin;
     struct complaints *c = &s->complaints;
-    g_autoptr(GHashTable) current = is_second ? current_reread(scope, c) : current_read(scope, c);
+    g_autoptr(GHashTable) current = is_second ? current_reread(scope, NULL, c) : current_read(scope, c);
     int64_t read_ms = monotonic_ms();
     if (!report_complaints(s))
         return REPOSITORY_FAILED;

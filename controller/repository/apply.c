@@ -9,11 +9,12 @@
 
 enum {
     /* KRaft's controller compares each entry to be removed with all ACLs, and answers no heartbeat meanwhile. So the
-     * requests for ACLs begin small, and grow only while their responses are quick. */
+     * requests that remove ACLs begin small, and grow only while their responses are quick. */
     FIRST_ENTRIES = 16,
     MAX_ENTRIES = 512,
     QUICK_MS = 200,
     MAX_PARTS = 1000,
+    MAX_DELETED_PARTITIONS = 2000, /* In ZooKeeper mode, the response waits until the brokers have deleted them all. */
     SHOW_MS = 10000,
     PAUSE_US = 100000,
 };
@@ -74,14 +75,15 @@ static void rereading_clear(struct rereading *now)
     g_hash_table_unref(now->current);
 }
 
-/* Compares the directory with the cluster again. After changes were sent, it repeats a reading that fails, and with
- * `is_last` also one that still differs, because brokers learn of a change a moment after it is acknowledged. */
+/* Compares the directory with the cluster again. After changes were sent, it repeats a reading that fails. The last
+ * reading polls only what the changes have affected. It is also repeated while it differs, because brokers learn of a
+ * change a moment after it is acknowledged. */
 static struct rereading reread(struct run *r, bool is_last)
 {
     int64_t end_ms = monotonic_ms() + (r->has_sent ? SHOW_MS : 0);
     for (gulong pause_us = 1000;; pause_us *= 2) {
         struct rereading now = {0};
-        now.current = current_reread(&r->changes->scope, &now.complaints);
+        now.current = current_reread(&r->changes->scope, is_last ? r->changes->differences : NULL, &now.complaints);
         now.differences = differences_find(&r->changes->cluster, now.current, r->changes->scope.wanted);
         now.by_id = differences_by_id(now.differences);
         bool is_good = now.complaints.errors == 0 && (!is_last || g_hash_table_size(now.by_id) == 0);
@@ -198,7 +200,7 @@ static void apply_acls(struct run *r, enum acl_phase phase)
     const struct admin a = write_begin_step(r->changes->scope.admin, &write);
     const GPtrArray *steps = r->changes->acls.phases[phase];
     g_autofree char *failure = NULL;
-    guint limit = phase == ADD_FIRST_OF_CLUSTER ? G_MAXUINT : FIRST_ENTRIES;
+    guint limit = phase == ADD_FIRST_OF_CLUSTER ? G_MAXUINT : phase < REMOVE_ALLOW ? MAX_ENTRIES : FIRST_ENTRIES;
     for (guint next = 0; !failure && next < steps->len && wait_until_ready(r, /* has_waited= */ false);) {
         g_autoptr(GPtrArray) batch = g_ptr_array_new();
         for (guint n = 0; next < steps->len && n < limit; next++) {
@@ -246,46 +248,66 @@ static void send_parts(struct run *r, GQueue *waiting)
     end_request(r);
 }
 
-static void send_quota(struct run *r, struct difference *d)
+/* Reports and logs the outcome of one change of a batch, as that of a file operation on `path`. Clears the plan. */
+static void end_change(struct run *r, struct difference *d, enum request_type type, const char *path, struct plan *plan)
+{
+    note_step(r, d, plan->type != PLAN_REFUSE, plan->record && plan->record->in_doubt);
+    if (plan->type == PLAN_REFUSE)
+        complain(r->complaints, d->subject->label, "%s", plan->reason);
+    record_close(&(struct request){.type = type, .path = path, .user = r->hooks->user}, plan);
+    plan_clear(plan);
+}
+
+static void send_quotas(struct run *r, struct difference *const *quotas, guint n)
 {
     __attribute__((cleanup(write_end))) struct write_context write;
     const struct admin a = write_begin_step(r->changes->scope.admin, &write);
-    __attribute__((cleanup(plan_clear))) struct plan plan = {0};
-    g_autoptr(GArray) edits = difference_quota_edits(&a.dialect, d);
-    admin_alter_config(
-            &a, &(struct alter_config){.path = d->subject->path, .scope = SCOPE_KEYS, .edits = edits}, &plan);
-    note_step(r, d, plan.type != PLAN_REFUSE, plan.record && plan.record->in_doubt);
-    if (plan.type == PLAN_REFUSE)
-        complain(r->complaints, d->subject->label, "%s", plan.reason);
-    record_close(&(struct request){.type = REQ_SET, .path = d->subject->path, .user = r->hooks->user}, &plan);
+    g_autofree struct alter_config *ops = g_new(struct alter_config, n);
+    g_autofree struct plan *plans = g_new0(struct plan, n);
+    for (guint i = 0; i < n; i++)
+        ops[i] = difference_quota_change(&a.dialect, quotas[i]);
+    admin_alter_quotas(&a, ops, NULL, n, plans);
+    for (guint i = 0; i < n; i++) {
+        end_change(r, quotas[i], REQ_SET, ops[i].path, &plans[i]);
+        g_array_unref((GArray *)ops[i].edits);
+    }
     end_request(r);
 }
 
-/* Returns false if the deletion has to be sent again, as after a mutation quota error. */
-static bool send_deletion(struct run *r, const struct topic_deletion *deletion)
+/* Sends one request for the first deletions in the queue. It puts back those that the mutation quota has delayed. */
+static void send_deletions(struct run *r, GQueue *waiting)
 {
     __attribute__((cleanup(write_end))) struct write_context write;
     const struct admin a = write_begin_step(r->changes->scope.admin, &write);
-    __attribute__((cleanup(plan_clear))) struct plan plan = {0};
-    struct difference *d = deletion->difference;
-    deletion_send(&a, deletion, &plan);
-    note_step(r, d, plan.type != PLAN_REFUSE, plan.record && plan.record->in_doubt);
+    g_autoptr(GPtrArray) batch = g_ptr_array_new();
+    for (int64_t partitions = 0; waiting->head && batch->len < MAX_BATCH && partitions < MAX_DELETED_PARTITIONS;) {
+        partitions += ((const struct topic_deletion *)waiting->head->data)->difference->old->counts.partitions;
+        g_ptr_array_add(batch, g_queue_pop_head(waiting));
+    }
+    g_autofree struct plan *plans = g_new0(struct plan, batch->len);
+    deletions_send(&a, batch, plans);
     r->changes->throttled_ms = write.throttled_ms;
-    bool is_delayed = plan.type == PLAN_REFUSE && plan.err == EAGAIN && write.throttled_ms != 0;
-    if (plan.type == PLAN_REFUSE && !is_delayed)
-        complain(r->complaints, d->subject->label, "%s", plan.reason);
-    g_autofree char *marker = path_join("/admin/delete_topics", path_name(d->subject->path));
-    record_close(&(struct request){.type = REQ_MKDIR, .path = marker, .user = r->hooks->user}, &plan);
+    for (guint i = 0, delayed = 0; i < batch->len; i++) {
+        struct difference *d = ((struct topic_deletion *)batch->pdata[i])->difference;
+        g_autofree char *marker = path_join("/admin/delete_topics", path_name(d->subject->path));
+        if (plans[i].type == PLAN_REFUSE && plans[i].err == EAGAIN && write.throttled_ms != 0) {
+            g_queue_push_nth(waiting, batch->pdata[i], (int)delayed++);
+            plan_clear(&plans[i]);
+        } else {
+            end_change(r, d, REQ_MKDIR, marker, &plans[i]);
+        }
+    }
     end_request(r);
-    return !is_delayed;
 }
 
 static void apply_deletions(struct run *r)
 {
     const GPtrArray *deletions = r->changes->deletions;
-    for (guint i = 0; i < deletions->len && wait_until_ready(r, i == 0 && r->has_sent);)
-        if (send_deletion(r, deletions->pdata[i]))
-            i++;
+    g_autoptr(GQueue) waiting = g_queue_new();
+    for (guint i = 0; i < deletions->len; i++)
+        g_queue_push_tail(waiting, deletions->pdata[i]);
+    for (guint i = 0; waiting->length > 0 && wait_until_ready(r, i == 0 && r->has_sent); i++)
+        send_deletions(r, waiting);
     if (r->steps_left == 0 || !may_continue(r))
         return;
     __attribute__((cleanup(write_end))) struct write_context write;
@@ -315,7 +337,8 @@ static void report_unapplied(const struct run *r)
 enum apply_result changes_apply(
         struct changes *changes, bool has_waited, const struct apply_hooks *hooks, struct complaints *c)
 {
-    g_autoptr(GPtrArray) completed = g_ptr_array_new(), quotas = g_ptr_array_new();
+    g_autoptr(GPtrArray) completed = g_ptr_array_new();
+    const GPtrArray *quotas = changes->quotas;
     struct run r = {.changes = changes, .hooks = hooks, .complaints = c, .completed = completed};
     AUTO_TOPIC_BATCH topics = changes->parts ? topic_parts_batch(changes->parts, TOPIC_GROW) : (struct topic_batch){0};
     for (const GList *l = topics.waiting.head; l; l = l->next)
@@ -327,8 +350,6 @@ enum apply_result changes_apply(
         struct difference *d = changes->differences->pdata[i];
         if (d->subject->type == DEFINES_QUOTA || difference_deletes(d))
             count_step(&r, d);
-        if (d->subject->type == DEFINES_QUOTA)
-            g_ptr_array_add(quotas, d);
     }
 
     if (!wait_until_ready(&r, has_waited)) {
@@ -340,8 +361,8 @@ enum apply_result changes_apply(
     apply_acls(&r, ADD_ALLOW);
     for (guint i = 0; topics.waiting.length > 0 && wait_until_ready(&r, i == 0 && r.has_sent); i++)
         send_parts(&r, &topics.waiting);
-    for (guint i = 0; i < quotas->len && wait_until_ready(&r, i == 0 && r.has_sent); i++)
-        send_quota(&r, quotas->pdata[i]);
+    for (guint i = 0; i < quotas->len && wait_until_ready(&r, i == 0 && r.has_sent); i += MAX_BATCH)
+        send_quotas(&r, (struct difference **)quotas->pdata + i, MIN(quotas->len - i, MAX_BATCH));
     apply_deletions(&r);
     apply_acls(&r, REMOVE_ALLOW);
     apply_acls(&r, REMOVE_DENY);

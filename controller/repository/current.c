@@ -6,6 +6,7 @@
 #include "controller/bootstrap/poller.h"
 #include "controller/readers/hidden_topics.h"
 #include "controller/readers/reread.h"
+#include "controller/repository/differences.h"
 #include "fs/base/clock.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
@@ -24,8 +25,8 @@ static const char *advice_for_topic(const struct comparison_scope *s, int err)
 
 static bool is_ignored(const struct comparison_scope *s, const char *path)
 {
-    g_autofree char *label = definition_label(path);
-    return ignored_paths_match(s->repository->ignored, label);
+    g_autofree char *label = s->repository->ignored->len > 0 ? definition_label(path) : NULL;
+    return label && ignored_paths_match(s->repository->ignored, label);
 }
 
 /* Returns whether any definition below the znode `top` is compared or saved. */
@@ -239,19 +240,41 @@ GHashTable *current_read(const struct comparison_scope *s, struct complaints *c)
     return all;
 }
 
-GHashTable *current_reread(const struct comparison_scope *s, struct complaints *c)
+/* Returns the parts (enum scope_part) that can look different after the changes. ACLs can hide a topic. */
+static unsigned parts_affected_by(const GPtrArray *changes)
+{
+    unsigned parts = 0;
+    for (guint i = 0; i < changes->len; i++) {
+        const struct difference *d = changes->pdata[i];
+        if (d->subject->type != DEFINES_TOPIC)
+            parts |= d->subject->type == DEFINES_QUOTA ? SCOPE_QUOTAS : SCOPE_ACLS | SCOPE_TOPICS;
+        else if (d->wanted &&
+                 (!d->old || d->wanted->deletes || d->wanted->counts.partitions > d->old->counts.partitions))
+            parts |= SCOPE_TOPICS;
+    }
+    return parts;
+}
+
+GHashTable *current_reread(const struct comparison_scope *s, const GPtrArray *changes, struct complaints *c)
 {
     AUTO_QUERY q;
     query_init(&q, s->admin->readers, "/");
-    unsigned parts = current_parts(s);
+    unsigned parts = current_parts(s) & (changes ? parts_affected_by(changes) : SCOPE_ALL);
     g_autofree char *why = NULL;
-    /* Collect the directory's topics that the tree already has. Their configs must be read separately, because a poll
-     * of the topics reads only the configs of new ones. */
-    g_autoptr(GPtrArray) paths = text_sorted_keys(s->wanted), known = g_ptr_array_new_with_free_func(g_free);
+    g_autoptr(GPtrArray) paths = changes ? g_ptr_array_new() : text_sorted_keys(s->wanted);
+    for (guint i = 0; changes && i < changes->len; i++)
+        if (((const struct difference *)changes->pdata[i])->kind != KIND_MANUAL)
+            g_ptr_array_add(paths, ((const struct difference *)changes->pdata[i])->subject->path);
+    /* Collect the topics that the tree already has. Their configs must be read separately, because a poll of the topics
+     * reads only the configs of new ones. */
+    g_autoptr(GPtrArray) known = g_ptr_array_new_with_free_func(g_free);
     for (guint i = 0; i < paths->len; i++)
         if (path_is_under(paths->pdata[i], PART_TOPICS) && mirror_exists(q.tree, paths->pdata[i]))
             g_ptr_array_add(known, g_strdup(path_name(paths->pdata[i])));
-    int err = parts & SCOPE_TOPIC_CONFIGS ? query_reread(&q, PART_TOPICS, &why) : 0;
+    int err = (parts & SCOPE_TOPICS) && needs_subtree(s, PART_TOPICS) ? query_reread(&q, PART_TOPICS, &why) : 0;
+    for (guint i = known->len; i-- > 0;)
+        if (!lookup_topic_exists(q.tree, known->pdata[i])) /* It has been deleted. */
+            g_ptr_array_remove_index_fast(known, i);
     if (err == 0 && known->len > 0)
         err = query_reread_topic_configs(&q, known, &why);
     if (err == 0 && (parts & SCOPE_QUOTAS))

@@ -15,7 +15,8 @@ struct comparison_scope {
 unsigned current_parts(const struct comparison_scope *s);
 /* Returns a table from the path of each definition in the cluster's tree to its struct definition. */
 GHashTable *current_read(const struct comparison_scope *s, struct complaints *c);
-/* Like current_read(), but polls the cluster first. */
-GHashTable *current_reread(const struct comparison_scope *s, struct complaints *c);
+/* Like current_read(), but polls the cluster first. If `changes` (struct difference) is not NULL, it polls only what
+ * they can have affected. */
+GHashTable *current_reread(const struct comparison_scope *s, const GPtrArray *changes, struct complaints *c);
 /* Warns and returns true if the cluster may have topics that this user cannot see. */
 bool current_warn_of_hidden(const struct comparison_scope *s, struct complaints *c);

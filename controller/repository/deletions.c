@@ -11,13 +11,21 @@ static const char *name_of(const struct topic_deletion *d)
     return path_name(d->difference->subject->path);
 }
 
-static void run_operation(const struct admin *a, const struct topic_deletion *d, struct review *r, struct plan *ret)
+/* Runs the operation for each deletion, with the review and the plan of the same index. All share their requests. */
+static void run_operations(const struct admin *a, const GPtrArray *deletions, struct review *reviews, struct plan *ret)
 {
-    const char *name = name_of(d);
-    const struct delete_topics op = {.names = &name, .n = 1, .topic_id = d->difference->wanted->topic_id};
-    a->write->review = r;
-    admin_delete_topics(a, &op, ret);
-    a->write->review = NULL;
+    g_autofree const char **names = g_new(const char *, deletions->len);
+    g_autofree struct delete_topics *ops = g_new(struct delete_topics, deletions->len);
+    __attribute__((cleanup(usage_clear))) struct usage all;
+    usage_init(&all, USAGE_ALL);
+    for (guint i = 0; i < deletions->len; i++) {
+        const struct topic_deletion *d = deletions->pdata[i];
+        names[i] = name_of(d);
+        ops[i] = (struct delete_topics){.names = &names[i], .n = 1, .topic_id = d->difference->wanted->topic_id};
+        usage_add(&all, names[i]);
+    }
+    usage_expect(a, &all);
+    admin_delete_each(a, ops, reviews, deletions->len, ret);
 }
 
 static void deletion_free(void *item)
@@ -57,45 +65,50 @@ static void check_permissions(const struct admin *a, const GPtrArray *deletions)
 GPtrArray *deletions_preview(const struct admin *a, const GPtrArray *differences)
 {
     GPtrArray *deletions = g_ptr_array_new_with_free_func(deletion_free);
-    __attribute__((cleanup(usage_clear))) struct usage all;
-    usage_init(&all, USAGE_ALL);
     for (guint i = 0; i < differences->len; i++) {
-        if (!difference_deletes(differences->pdata[i]))
-            continue;
-        struct topic_deletion *d = g_new0(struct topic_deletion, 1);
-        d->difference = differences->pdata[i];
-        review_init(&d->preview, CONFIRM_ALL);
-        d->preview.changes = d->preview.is_risky = true;
-        usage_add(&all, name_of(d));
-        g_ptr_array_add(deletions, d);
+        const struct topic_deletion d = {.difference = differences->pdata[i]};
+        if (difference_deletes(d.difference))
+            g_ptr_array_add(deletions, g_memdup2(&d, sizeof d));
     }
     if (deletions->len == 0)
         return deletions;
-    usage_expect(a, &all);
+    g_autofree struct review *reviews = g_new(struct review, deletions->len);
+    g_autofree struct plan *plans = g_new0(struct plan, deletions->len);
+    for (guint i = 0; i < deletions->len; i++) {
+        review_init(&reviews[i], CONFIRM_ALL);
+        reviews[i].changes = reviews[i].is_risky = true;
+    }
+    run_operations(a, deletions, reviews, plans);
     for (guint i = 0; i < deletions->len; i++) {
         struct topic_deletion *d = deletions->pdata[i];
-        __attribute__((cleanup(plan_clear))) struct plan plan = {0};
-        run_operation(a, d, &d->preview, &plan);
+        d->preview = reviews[i];
         if (!d->preview.stopped)
-            d->err = explain(plan.err, &d->why, "%s", plan.reason);
+            d->err = explain(plans[i].err, &d->why, "%s", plans[i].reason);
         else if (!review_found_messages(&d->preview, name_of(d)))
             difference_note_empty_topic(d->difference);
+        plan_clear(&plans[i]);
     }
     check_permissions(a, deletions);
     return deletions;
 }
 
-void deletion_send(const struct admin *a, const struct topic_deletion *d, struct plan *ret)
+void deletions_send(const struct admin *a, const GPtrArray *deletions, struct plan *ret)
 {
-    __attribute__((cleanup(review_clear))) struct review now;
-    review_init(&now, CONFIRM_ALL);
-    now.confirmed = &d->preview;
-    run_operation(a, d, &now, ret);
-    if (now.stopped && now.doubt && !d->preview.doubt)
-        plan_refuse(ret, EBUSY, "not deleted, because its effect is unknown now: %s", now.doubt);
-    else if (now.stopped)
-        plan_refuse(ret, EBUSY, "not deleted, because this has changed since the preview: %s",
-                review_new_term(&now, &d->preview));
+    g_autofree struct review *reviews = g_new(struct review, deletions->len);
+    for (guint i = 0; i < deletions->len; i++) {
+        review_init(&reviews[i], CONFIRM_ALL);
+        reviews[i].confirmed = &((const struct topic_deletion *)deletions->pdata[i])->preview;
+    }
+    run_operations(a, deletions, reviews, ret);
+    for (guint i = 0; i < deletions->len; i++) {
+        struct review *now = &reviews[i];
+        if (now->stopped && now->doubt && !now->confirmed->doubt)
+            plan_refuse(&ret[i], EBUSY, "not deleted, because its effect is unknown now: %s", now->doubt);
+        else if (now->stopped)
+            plan_refuse(&ret[i], EBUSY, "not deleted, because this has changed since the preview: %s",
+                    review_new_term(now, now->confirmed));
+        review_clear(now);
+    }
 }
 
 /* Returns NULL as soon as the broker's Metadata has none of the topic ids. It asks for all topics, because a request

@@ -14,7 +14,9 @@ struct topic_deletion {
 
 /* Returns a struct topic_deletion for each difference that deletes a topic, and completes the IDs of these. */
 GPtrArray *deletions_preview(const struct admin *a, const GPtrArray *differences);
-void deletion_send(const struct admin *a, const struct topic_deletion *d, struct plan *ret);
+/* Looks at the topics again, and deletes in one request those that are as in their previews. Each gets a plan in `ret`.
+ */
+void deletions_send(const struct admin *a, const GPtrArray *deletions, struct plan *ret);
 /* Waits until no broker serves the deleted topics, so that removing their ACLs cannot expose their messages. Returns
  * NULL, or the reason why it has given up, which the caller frees. */
 char *deletions_await(const struct admin *a, const GPtrArray *deletions);

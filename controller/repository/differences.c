@@ -115,7 +115,7 @@ void difference_note_empty_topic(struct difference *d)
     memcpy(d->id, other, ID_DIGITS - RESULT_DIGITS);
 }
 
-GArray *difference_quota_edits(const struct dialect *dialect, const struct difference *d)
+struct alter_config difference_quota_change(const struct dialect *dialect, const struct difference *d)
 {
     GArray *edits = config_edits_new();
     g_autoptr(GHashTable) before = canonical_config(dialect, d->old), after = canonical_config(dialect, d->wanted);
@@ -124,7 +124,7 @@ GArray *difference_quota_edits(const struct dialect *dialect, const struct diffe
         const char *value = d->wanted ? g_hash_table_lookup(d->wanted->config, keys->pdata[i]) : NULL;
         config_edits_add(edits, value ? CONFIG_SET : CONFIG_DELETE, keys->pdata[i], value);
     }
-    return edits;
+    return (struct alter_config){.path = d->subject->path, .scope = SCOPE_KEYS, .edits = edits};
 }
 
 static void add_manual(GPtrArray *all, const struct definition *old, char *effect)

@@ -1,5 +1,6 @@
 #pragma once
 /* Compares the definitions of a directory with those of a cluster. Each difference is one line of --diff. Pure. */
+#include "controller/config/config_edit.h"
 #include "controller/repository/definitions.h"
 
 /* The lines are printed in this order. --apply leaves a manual difference to the user. Every other difference is called
@@ -35,8 +36,8 @@ void differences_sort_by_kind(GPtrArray *differences);
 GHashTable *differences_by_id(const GPtrArray *differences);
 /* Returns the line that --diff prints for `d`, without a newline. The caller frees it. */
 char *difference_line(const struct difference *d);
-/* Returns the edits (struct config_edit) of only those keys of a quota that differ. */
-GArray *difference_quota_edits(const struct dialect *dialect, const struct difference *d);
+/* Returns the change of only those keys of a quota that differ. The caller frees its `edits`. */
+struct alter_config difference_quota_change(const struct dialect *dialect, const struct difference *d);
 bool difference_deletes(const struct difference *d);
 /* Gives a deletion the ID that it has while its topic is known to have no messages. */
 void difference_note_empty_topic(struct difference *d);

@@ -2,6 +2,7 @@
 
 #include <string.h>
 #include "controller/admin/acls/acl_states.h"
+#include "controller/admin/topics/partition_limits.h"
 #include "controller/admin/topics/topic_parts.h"
 #include "controller/config/node_name.h"
 #include "controller/repository/deletions.h"
@@ -63,35 +64,57 @@ static bool tightens_default(const struct difference *d, const struct config_edi
     return !old || g_ascii_strtod(edit->value, NULL) < g_ascii_strtod(old, NULL);
 }
 
-static void preview_quota(const struct admin *a, const struct difference *d, struct plan *plan)
+static void review_quota_edits(const struct difference *d, const GArray *edits, struct review *r)
 {
-    g_autoptr(GArray) edits = difference_quota_edits(&a->dialect, d);
     for (guint i = 0; i < edits->len; i++) {
         const struct config_edit *edit = &g_array_index(edits, struct config_edit, i);
         if (edit->op == CONFIG_DELETE || g_ascii_strtod(edit->value, NULL) <= 0) /* A rate of 0 stops clients. */
-            a->write->review->is_risky = true;
+            r->is_risky = true;
         if (tightens_default(d, edit))
-            review_risk(
-                    a->write->review, "a new or lower default quota limits every client without a quota of its own");
+            review_risk(r, "a new or lower default quota limits every client without a quota of its own");
     }
-    admin_alter_config(a, &(struct alter_config){.path = d->subject->path, .scope = SCOPE_KEYS, .edits = edits}, plan);
 }
 
-static void preview_quota_or_acls(const struct preview *p, struct difference *d)
+static void take_review_of_file(struct difference *d, struct review *r)
 {
-    __attribute__((cleanup(plan_clear))) struct plan plan = {0};
-    struct alter_acls acls = {.add = d->wanted ? d->wanted->acls : NULL, .replace = true};
-    struct review *r = p->admin->write->review = review_new();
-    if (acl_resource_of(d->subject->path, &acls.resource))
-        admin_alter_acls(p->admin, &acls, &plan);
-    else
-        preview_quota(p->admin, d, &plan);
-    if (!r->stopped)
-        report_refusal(p, d, plan.err, plan.reason);
     /* Warn of a new file such as orders.json. Its resource is "orders.json", so its Deny does not protect "orders". */
     if (!d->old && g_str_has_suffix(d->subject->path, ".json"))
         review_keep_warnings(r, "the ending .json counts as part of Kafka's name; if it is not, rename the file");
     take_review(d, r);
+}
+
+static void preview_quotas(const struct preview *p, struct difference *const *quotas, guint n)
+{
+    g_autofree struct alter_config *ops = g_new(struct alter_config, n);
+    g_autofree struct review *reviews = g_new(struct review, n);
+    g_autofree struct plan *plans = g_new0(struct plan, n);
+    for (guint i = 0; i < n; i++) {
+        ops[i] = difference_quota_change(&p->admin->dialect, quotas[i]);
+        review_init(&reviews[i], CONFIRM_ALL);
+        reviews[i].changes = true;
+        review_quota_edits(quotas[i], ops[i].edits, &reviews[i]);
+    }
+    admin_alter_quotas(p->admin, ops, reviews, n, plans);
+    for (guint i = 0; i < n; i++) {
+        if (plans[i].type == PLAN_REFUSE)
+            report_refusal(p, quotas[i], plans[i].err, plans[i].reason);
+        take_review_of_file(quotas[i], &reviews[i]);
+        review_clear(&reviews[i]);
+        plan_clear(&plans[i]);
+        g_array_unref((GArray *)ops[i].edits);
+    }
+}
+
+static void preview_acls(const struct preview *p, struct difference *d)
+{
+    __attribute__((cleanup(plan_clear))) struct plan plan = {0};
+    struct alter_acls acls = {.add = d->wanted ? d->wanted->acls : NULL, .replace = true};
+    struct review *r = p->admin->write->review = review_new();
+    acl_resource_of(d->subject->path, &acls.resource);
+    admin_alter_acls(p->admin, &acls, &plan);
+    if (!r->stopped)
+        report_refusal(p, d, plan.err, plan.reason);
+    take_review_of_file(d, r);
     g_clear_pointer(&p->admin->write->review, review_free);
 }
 
@@ -236,6 +259,10 @@ static void preview_topics(const struct preview *p)
     __attribute__((cleanup(plan_clear))) struct plan plan = {.type = PLAN_TXN};
     struct changes *changes = p->changes;
     const struct create_topic *topics = &g_array_index(changes->topics, struct create_topic, 0);
+    if (partitions_refuse_excess(p->admin, topics, changes->topics->len, &plan)) {
+        complain(p->complaints, NULL, "%s", plan.reason);
+        return;
+    }
     changes->parts = topic_parts_find(p->admin, topics, changes->topics->len, &plan);
     review_parts(p, changes->parts);
     validate_parts(p, &plan);
@@ -274,6 +301,7 @@ void changes_preview(struct changes *changes, struct complaints *c)
     const struct preview p = {changes, &a, c, reviews};
     changes->topics = g_array_new(FALSE, FALSE, sizeof(struct create_topic));
     g_array_set_clear_func(changes->topics, clear_topic);
+    changes->quotas = g_ptr_array_new();
     changes->by_topic = g_hash_table_new(g_str_hash, g_str_equal);
     acl_order_init(&changes->acls, changes->differences);
     g_autoptr(AclStates) acl_states = write.acl_states = read_acl_states(&a, changes->differences);
@@ -283,22 +311,28 @@ void changes_preview(struct changes *changes, struct complaints *c)
             continue;
         /* Only the previews need the brokers' configs, and each reports if they are unknown. They are polled once. */
         query_reread(write.query, "/config/brokers", NULL);
-        if (d->subject->type != DEFINES_TOPIC)
-            preview_quota_or_acls(&p, d);
+        if (d->subject->type == DEFINES_QUOTA)
+            g_ptr_array_add(changes->quotas, d);
+        else if (d->subject->type == DEFINES_ACLS)
+            preview_acls(&p, d);
         else if (!difference_deletes(d))
             add_topic(&p, d);
     }
+    for (guint i = 0; i < changes->quotas->len; i += MAX_BATCH)
+        preview_quotas(&p, (struct difference **)changes->quotas->pdata + i, MIN(changes->quotas->len - i, MAX_BATCH));
     preview_deletions(&p);
     check_acl_steps(&p);
     if (changes->topics->len > 0)
         preview_topics(&p);
     differences_sort_by_kind(changes->differences);
+    differences_sort_by_kind(changes->quotas);
 }
 
 void changes_clear(struct changes *changes)
 {
     acl_order_clear(&changes->acls);
     g_clear_pointer(&changes->deletions, g_ptr_array_unref);
+    g_clear_pointer(&changes->quotas, g_ptr_array_unref);
     g_clear_pointer(&changes->parts, g_ptr_array_unref);
     g_clear_pointer(&changes->topics, g_array_unref);
     g_clear_pointer(&changes->by_topic, g_hash_table_unref);

@@ -4,6 +4,9 @@
 #include "controller/repository/current.h"
 #include "controller/repository/order.h"
 
+/* A request has at most this many quotas or deletions. In ZooKeeper mode, each is a separate write of a znode. */
+enum { MAX_BATCH = 500 };
+
 /* The changes of one comparison. The caller sets the first four members, and changes_preview() the rest. */
 struct changes {
     struct comparison_scope scope;
@@ -14,6 +17,7 @@ struct changes {
     struct acl_order acls;
     GArray *topics;         /* struct create_topic: the wanted state of each changed topic; `parts` borrows these */
     GPtrArray *parts;       /* struct topic_part: each creation, config change or growth; NULL if no topic changes */
+    GPtrArray *quotas;      /* struct difference */
     GPtrArray *deletions;   /* struct topic_deletion */
     GHashTable *by_topic;   /* the name of a topic -> its struct difference */
     int32_t default_factor; /* the replication factor for new topics without one; 0 if the cluster fills it in */

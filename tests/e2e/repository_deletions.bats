@@ -135,10 +135,13 @@ recreate() { delete_topic "$1" && topic "$1" '{"0":[1]}'; }
     run -1 review
     touch "$P/hangup.DeleteTopics"
     run -2 apply
-    says 'brokers/topics/orders: the outcome is unknown*brokers/topics/spare: not applied'
+    says 'brokers/topics/orders, brokers/topics/spare: the outcome is unknown'
     is "$(kinds applied)" 'change brokers/topics/new,change config/clients/app'
     grep eve "$H/kafka-acl/Topic/orders"
     mv "$P"/{hangup,throttle}.DeleteTopics
+    settle
+    topic spare '{"0":[1]}'
+    mark spare
     run -1 review
     apply
     is "$(kinds applied)" 'risky brokers/topics/spare,risky kafka-acl/Topic/orders'

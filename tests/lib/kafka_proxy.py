@@ -12,6 +12,7 @@ DIR/requests logs the name of each request, and DIR/bytes.REQUEST its bytes. A f
     only.ApiVersions   lists the requests that are offered
     max.ApiVersions    a JSON object with the highest version that is offered of some requests
     error.REQUEST      holds an error code, which replaces all codes in the response
+    reverse.AlterClientQuotas holds an error code for the first entity. The results come in reverse order
     then.REQUEST       holds a FAULT and its text. That fault begins after the next such request, such as a validation
     throttle.REQUEST   the next topic creation or deletion is refused as over the quota
     hangup.REQUEST     the request is applied, but the connection closes
@@ -132,6 +133,9 @@ def distort(name, request, response):
     if highest := json.loads(fault('max', name) or '{}'):
         for api in response['ApiKeys']:
             api['MaxVersion'] = highest.get(wire.NAMES[api['ApiKey']], api['MaxVersion'])
+    if code := fault('reverse', name):
+        response['Entries'][0]['ErrorCode'] = int(code)
+        response['Entries'].reverse()
     if fault('applying', name):
         for entry in (entry for result in response['Results'] for entry in result['Configs'] if entry['Synonyms']):
             entry['Value'] = '0'

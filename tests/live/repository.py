@@ -241,30 +241,50 @@ def a_topic_that_a_running_consumer_creates_again_stays(c):
     c.ask('stop-clients')
 
 
-def a_kill_between_deletions_leaves_each_deny_of_a_topic_with_messages(c):
-    names = [f'vault.{n:02}' for n in range(20)]
+def a_kill_between_batches_leaves_each_deny_of_a_topic_with_messages(c):
+    """The last topic is the only one of the second batch. Its Deny entry must stay for as long as it does."""
+    names = [f'vault.{n:03}' for n in range(501)]
     r = Repository(c)
     r.topics({name: {'partitions': 1} for name in names})
     r.acls(f'{PREFIXED}vault.', 'Allow Read anna')
-    for name in names:
-        r.acls(f'{LITERAL}{name}', 'Deny Read anna')
+    r.acls(f'{LITERAL}{names[-1]}', 'Deny Read anna')
     r.deploy()
     c.produce(names[-1], days=0)
     r.delete(*names)
-    for name in names:
-        r.remove(f'{LITERAL}{name}')
+    r.remove(f'{LITERAL}{names[-1]}')
     r.review()
     with subprocess.Popen(r.command('--apply', f'--expect={r.dir}/changes'), stdout=subprocess.PIPE, text=True) as process:
         first = process.stdout.readline()
         process.kill()
     find(f' brokers/topics/{names[0]}: ', first)
     c.catch_up()
-    c.shows(f'count {names[-1]}', '100')
-    c.reads('anna', names[-1], DENIED)
+    c.shows(f'topics {names[-2]}', 'none')
+    c.shows(f'acls {names[-1]}', 'anna=DENY')
     r.apply(1)
     r.deploy()
     c.shows(f'topics {names[-1]}', 'none')
     c.shows(f'acls {names[-1]}', 'none')
+
+
+def each_quota_of_a_batch_has_its_own_outcome(c):
+    """Kafka returns the results in another order. It finds that an IP address is invalid, but only by its name."""
+    r = Repository(c)
+    for n in range(20):
+        r.put(f'config/clients/q{n}', f'producer_byte_rate={1000 + n}')
+        r.put(f'config/users/u{n}/clients/q{n}', f'consumer_byte_rate={2000 + n}')
+    r.put('config/users/<default>/clients/<default>', 'consumer_byte_rate=90000000')
+    r.put('config/clients/bad', 'producer_byte_rate=1e19')
+    refusal = r.run(2, '--diff').stderr
+    find('config/clients/bad', refusal)
+    assert 'clients/q' not in refusal, refusal
+    r.remove('config/clients/bad')
+    r.review()
+    equal(len(r.apply().stdout.splitlines()), 41)
+    c.catch_up()
+    find('q7.*producer_byte_rate=1007', c.ask('quotas'))
+    shutil.rmtree(r.dir / 'access/config')
+    r.deploy()
+    c.shows('quotas', 'none')
 
 
 def a_deletion_needs_its_permission_before_anything_is_sent(c):
@@ -325,7 +345,8 @@ def run_on(run, judge, mode, version, allows_everyone, *tests):
         run.test(f'{name}: {test.__name__.replace("_", " ")}', test, c)
 
 
-IF_CLOSED = an_emergency_change_is_not_reverted_unseen, a_reader_gets_the_same_ids_and_can_apply_nothing, a_team_needs_only_its_prefix
+IF_CLOSED = (each_quota_of_a_batch_has_its_own_outcome, an_emergency_change_is_not_reverted_unseen,
+             a_reader_gets_the_same_ids_and_can_apply_nothing, a_team_needs_only_its_prefix)
 IF_OPEN = the_first_entries_of_the_cluster_do_not_lock_out_their_author, a_hidden_topic_keeps_its_line
 
 
@@ -349,7 +370,7 @@ def in_zookeeper_mode_and_under_a_quota(run):
 def with_deletions(run):
     judge = run.judge('4.4.0')
     deletions = (a_deletion_shows_its_loss_and_spares_a_later_topic, a_topic_that_a_running_consumer_creates_again_stays,
-                 a_kill_between_deletions_leaves_each_deny_of_a_topic_with_messages,
+                 a_kill_between_batches_leaves_each_deny_of_a_topic_with_messages,
                  a_deletion_needs_its_permission_before_anything_is_sent)
     run_on(run, judge, Kraft, '4.4.0', False, *deletions)
     run_on(run, judge, ZooKeeperMode, '3.9.1', False, *deletions, both_factors_of_a_move_are_right)
