@@ -23,12 +23,12 @@ def write(directory: Path, names: list[str], version: int) -> None:
         (directory / name).write_text(json.dumps(document))
 
 
-def kafkafs(directory: Path, status: int, *arguments: str) -> tuple[float, float]:
+def kafkafs(directory: Path, status: int, *arguments: str, program: str = '') -> tuple[float, float]:
     """Returns the seconds and the peak memory in MB. The output goes to the file `output`."""
     start = time.monotonic()
     with open(directory / 'output', 'wb') as output:
-        result = subprocess.run(['time', '-f', '%M', os.path.abspath(mounts.kafkafs), *arguments], cwd=directory, stdout=output, text=True,
-                                stderr=subprocess.PIPE, env={**os.environ, 'XDG_STATE_HOME': str(directory)})
+        result = subprocess.run(['time', '-f', '%M', os.path.abspath(program or mounts.kafkafs), *arguments], cwd=directory, stdout=output,
+                                text=True, stderr=subprocess.PIPE, env={**os.environ, 'XDG_STATE_HOME': str(directory)})
     assert result.returncode == status, result.stderr[-2000:]
     return time.monotonic() - start, int(result.stderr.split()[-1]) / 1000
 

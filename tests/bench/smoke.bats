@@ -22,7 +22,7 @@ skip_like() {
 @test "every benchmark of tests/bench/run gives figures" {
     local names
     mapfile -t names < <(sed -n '/bench_bootstrap_real/d; s/^def bench_\(.*\)():$/\1/p' "$BATS_TEST_DIRNAME/run")
-    [ "${EXTENDED-}" != 1 ] || names=(bootstrap_real{,_writes,_waiting,_fresh,_far,_far_configs,_topics,_directory,_pacing})
+    [ "${EXTENDED-}" != 1 ] || names=(bootstrap_real{,_writes,_waiting,_fresh,_far,_far_configs,_topics,_directory,_batches,_pacing})
     run bench run --smoke "${names[@]}"
     # The many figures would hide the line of a benchmark that failed.
     grep -B 5 -A 5 FAILED <<<"$output" || echo "$output"

@@ -37,7 +37,7 @@ def workloads(few, many):
     yield (f'create {len(many)} in one write', 1, [{'topics': dict.fromkeys(many, TOPIC)}],
            lambda c, document: write(c, '/.state/admin/create_topics', document))
     for name in 'grep -r', 'grep -r again':
-        yield name, 2, ['leader'], lambda c, word: sh('grep', '-r', word, c.m)
+        yield name, 1.1, ['leader'], lambda c, word: sh('grep', '-r', word, c.m)
     yield (f'delete {len(many)} in one write', 1, [{'version': 1, 'topics': many}],
            lambda c, document: write(c, '/admin/delete_topics/.data', document))
 
@@ -73,6 +73,26 @@ def compare(run, filesystem):
                     f'{statistics.median(times) * 1000:.2f} ms')
 
 
+def delete_singly(run):
+    """Without waiting, the cluster does the work of many deletions together, so here the mounts cannot take turns."""
+    topics, ratios = [f'd{i}' for i in range(1000 // run.SCALE)], []
+
+    def seconds(options):
+        disk = Disk()
+        cluster = Cluster(3, disk.m, options=options)
+        write(cluster, '/.state/admin/create_topics', {'topics': dict.fromkeys(topics, TOPIC)})
+        took = run.timed(lambda: ([os.mkdir(f'{cluster.m}/admin/delete_topics/{t}') for t in topics], settle(cluster)))
+        assert not os.listdir(cluster.m + '/brokers/topics')
+        cluster.close(), disk.close()
+        return took
+
+    for _ in run.rounds(5):
+        waited = seconds([])
+        ratios.append(waited / seconds(['--wait=none']))
+    run.row(f'{len(topics)} single deletions, to --wait=none and one settled, ext4', ratios, '×', 2, 'lower', f'{waited:.2f} s')
+
+
 def bench(run):
+    delete_singly(run)
     compare(run, 'ext4')
     compare(run, 'tmpfs')
