@@ -42,6 +42,7 @@ int topic_definition_counts(
     const struct partition_assignment *zero = topic_assignment_find(t, 0);
     *ret = (struct topic_counts){.partitions = (int32_t)t->partitions->len,
             .replication_factor = zero ? final_factor(topic, zero, targets) : 0};
+    g_strlcpy(ret->topic_id, t->topic_id, sizeof ret->topic_id);
     for (guint i = 0; i < t->partitions->len && ret->moving_factor == 0; i++) {
         const struct partition_assignment *p = &g_array_index(t->partitions, struct partition_assignment, i);
         int32_t before = (int32_t)p->replicas->n - (int32_t)p->adding->n, after = final_factor(topic, p, targets);

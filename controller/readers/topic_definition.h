@@ -9,6 +9,7 @@ struct topic_counts {
     int32_t replication_factor; /* that of partition 0, after its move; 0 if the cluster does not tell */
     int32_t moving_factor;      /* the factor that a running move changes from or to the one above; 0 if none does */
     int32_t other_factor;       /* that of the first partition which has neither; 0 if there is none */
+    char topic_id[23];          /* empty if the topic has none */
 };
 
 /* Returns whether the topic has this replication factor. While a move changes it, it has the old and the new one. */

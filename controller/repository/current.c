@@ -110,8 +110,7 @@ static void add_topic(
     struct definition *d = definitions_add(all, path);
     GHashTable *config = NULL;
     int err = topic_definition_counts(tree, name, targets, &d->counts, &why);
-    g_autoptr(TopicAssignment) assignment = topic_assignment_read(tree, name, NULL);
-    d->topic_id = g_strdup(assignment ? assignment->topic_id : "");
+    d->topic_id = g_strdup(d->counts.topic_id);
     bool is_needed = is_named || s->saves;
     if (err == 0 && is_needed)
         err = topic_definition_config(tree, name, &config, &why);

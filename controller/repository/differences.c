@@ -144,9 +144,20 @@ static int32_t new_factor(const struct definition *old, const struct definition 
     return factor;
 }
 
+/* Most topics are spelled as the cluster has them, which is quicker to see than their canonical texts. */
+static bool are_spelled_alike(const struct definition *a, const struct definition *b)
+{
+    if (!a || !b || !a->config || !b->config || a->counts.partitions != b->counts.partitions)
+        return false;
+    g_autoptr(GPtrArray) keys = config_changed_keys(a->config, b->config);
+    return keys->len == 0;
+}
+
 bool definitions_differ(
         const struct dialect *dialect, const struct definition *current, const struct definition *wanted)
 {
+    if (are_spelled_alike(current, wanted))
+        return new_factor(current, wanted) != 0;
     g_autofree char *before = canonical_text(dialect, current), *after = canonical_text_after(dialect, current, wanted);
     return strcmp(before, after) != 0 || new_factor(current, wanted) != 0;
 }
