@@ -22,7 +22,7 @@ SLOWEST_FILES=(pipeline bootstrap recovery cat ask big clone_offsets ensemble co
 ASAN_E2E=(config_age staged staged_bootstrap groups_bootstrap addresses replication bootstrap confirm confirm_bootstrap kraft_outage ensemble remote undo drain access brokers create delete delete_waits disks files values writing state raw mount dump saved bare_topics status wait wait_limits)
 TSAN_E2E=(signals ask config_age staged_bootstrap groups_bootstrap max_moves addresses throttle confirm ensemble remote undo brokers events create delete writing bare_topics leftovers reasons wait wait_limits)
 ASAN_E2E+=(signals fields first_reads acl_effects spellings ask max_moves clone_offsets throttle_shared detours guard_tools leftovers reasons run topics_file repository_files repository_changes repository_base repository_deletions mounted hidden_faults)
-ASAN_E2E+=(wait_strict lost_writes no_effect saved_requests)
+ASAN_E2E+=(wait_strict lost_writes no_effect saved_requests repository_batches topic_groups)
 TSAN_E2E+=(first_reads bootstrap throttle_shared run detours repository_changes hidden_faults lost_writes parallel_writers)
 
 # shellcheck source=tests/lib/packaging_stages.bash

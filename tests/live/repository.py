@@ -1,5 +1,8 @@
 """--save, --diff and --apply on real brokers with an authorizer. Kafka's clients judge who may read what."""
+import contextlib
+import fcntl
 import json
+import os
 import shutil
 import subprocess
 
@@ -44,6 +47,17 @@ class Repository:
     def apply(self, status=0, *options):
         return self.run(status, '--apply', f'--expect={self.dir}/changes', *options)
 
+    @contextlib.contextmanager
+    def killed_at_first_line(self):
+        """Its stdout is a full pipe, so --apply goes no further than its first completed change. The block waits for that."""
+        out, into = os.pipe()
+        os.write(into, bytes(fcntl.fcntl(into, fcntl.F_GETPIPE_SZ)))
+        with subprocess.Popen(self.command('--apply', f'--expect={self.dir}/changes'), stdout=into) as process, open(out), open(into):
+            try:
+                yield
+            finally:
+                process.kill()
+
     def deploy(self, *options):
         lines = self.review(*options).stdout
         self.apply(0, *options)
@@ -84,11 +98,8 @@ def a_kill_half_way_grants_no_allow_without_its_deny(c):
     for n in range(40):
         r.put(f'config/clients/c{n}', 'producer_byte_rate=1000000')
     before = ids(r.review())
-    with subprocess.Popen(r.command('--apply', f'--expect={r.dir}/changes'), stdout=subprocess.PIPE, text=True) as process:
-        first = process.stdout.readline()
-        process.kill()
-    find(f' {LITERAL}hr.salaries: ', first)
-    find('hr.salaries', min(r.dir.glob('state/kafkafs/undo-*'), key=lambda file: -file.stat().st_size).read_text())
+    with r.killed_at_first_line():
+        eventually(lambda: find('hr.salaries', ''.join(file.read_text() for file in r.dir.glob('state/kafkafs/undo-*'))))
     c.catch_up()
     c.reads('anna', 'hr.salaries', DENIED)
     r.apply(1)
@@ -253,13 +264,11 @@ def a_kill_between_batches_leaves_each_deny_of_a_topic_with_messages(c):
     r.delete(*names)
     r.remove(f'{LITERAL}{names[-1]}')
     r.review()
-    with subprocess.Popen(r.command('--apply', f'--expect={r.dir}/changes'), stdout=subprocess.PIPE, text=True) as process:
-        first = process.stdout.readline()
-        process.kill()
-    find(f' brokers/topics/{names[0]}: ', first)
+    with r.killed_at_first_line():
+        c.shows(f'topics {names[-2]}', 'none')
     c.catch_up()
-    c.shows(f'topics {names[-2]}', 'none')
-    c.shows(f'acls {names[-1]}', 'anna=DENY')
+    c.shows(f'count {names[-1]}', '100')
+    c.reads('anna', names[-1], DENIED)
     r.apply(1)
     r.deploy()
     c.shows(f'topics {names[-1]}', 'none')
@@ -267,7 +276,7 @@ def a_kill_between_batches_leaves_each_deny_of_a_topic_with_messages(c):
 
 
 def each_quota_of_a_batch_has_its_own_outcome(c):
-    """Kafka returns the results in another order. It finds that an IP address is invalid, but only by its name."""
+    """Kafka returns the results in another order than the request has."""
     r = Repository(c)
     for n in range(20):
         r.put(f'config/clients/q{n}', f'producer_byte_rate={1000 + n}')
