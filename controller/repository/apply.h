@@ -1,5 +1,6 @@
 #pragma once
-/* Makes the changes that have passed their preview, in the order of order.h. It stops at the first failure. */
+/* Makes the changes that have passed their preview, in the order of order.h. It stops after the first request
+ * with a failure. */
 #include <stdatomic.h>
 #include "controller/repository/preview.h"
 
