@@ -62,6 +62,7 @@ P
     [[ $output == *'not done: '* ]]
 }
 
+# bats test_tags=kernel
 @test "a listing that the kernel has cached shows the work of a change, although no directory is opened by a request" {
     topic t "$ALL"
     python3 - <<'P'

@@ -462,9 +462,14 @@ void history_delete_asked(struct sim *s, const struct control_request *r, int32_
         struct partition_history *p = t != NULL ? partition_of(t, stop->partition, false) : NULL;
         /* in the middle of a call a controller without ids means the one that a hand has removed meanwhile */
         bool former = t != NULL && t->after_hand && stop->topic->id[0] == '\0';
-        if (stop->delete_partition && !former && p != NULL && t->exists && !t->asked && !t->either &&
-                broker_ids_contain(p->replicas, broker_id) && !broker_ids_contain(p->removing, broker_id))
+        if (!stop->delete_partition || former || p == NULL || !t->exists || t->either ||
+                !broker_ids_contain(p->replicas, broker_id) || broker_ids_contain(p->removing, broker_id))
+            continue;
+        if (!t->asked)
             sim_fail(s, "the removal of %s-%d from broker %d is asked for; it is neither deleted nor moved", t->name,
                     stop->partition, broker_id);
+        else if (!deletion_has_begun(s, t->name))
+            sim_fail(s, "the removal of %s-%d is asked for before the marker says that its deletion has begun", t->name,
+                    stop->partition);
     }
 }
