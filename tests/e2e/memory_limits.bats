@@ -15,6 +15,12 @@ make_dump() {
 }
 # limited OPTION KIB ARGUMENT...
 limited() (ulimit "$1" "$2" && exec "$KAFKAFS" "${@:3}" <dump)
+# least OPTION: the lowest limit with which the program starts. It depends on the system's libraries.
+least() {
+    local kib=1000
+    until limited "$1" $kib --version &>/dev/null; do ((kib += 1000)); done
+    echo $kib
+}
 # names_limit STATUS OPTION KIB ARGUMENT...: the command fails, and leaves no file whose name begins with new.
 names_limit() {
     run "-$1" limited "${@:2}"
@@ -24,19 +30,21 @@ names_limit() {
 
 @test "a command that runs out of memory names the limit, and leaves nothing behind" {
     make_dump 200000 >dump
-    for kib in 9000 20000 40000; do
+    local data
+    data=$(least -d)
+    for kib in $((data + 2000)) $((data + 12000)) $((data + 30000)); do
         names_limit 1 -d $kib --load new
         names_limit 1 -d $kib --clone dump new
     done
-    names_limit 1 -d 20000 --dump dump
-    names_limit 2 -d 20000 --check dump
-    names_limit 1 -v 60000 --load new
+    names_limit 1 -d $((data + 12000)) --dump dump
+    names_limit 2 -d $((data + 12000)) --check dump
+    names_limit 1 -v $(($(least -v) + 20000)) --load new
     limited -d 400000 --load new
 }
 
 @test "so it does if the memory ends while the store is opened or written" {
     make_dump 30 1000000 >dump
-    for limit in '-v 500000' '-d 55000'; do
+    for limit in '-v 500000' "-d $(($(least -d) + 46000))"; do
         # shellcheck disable=SC2086 # The limit is two words.
         names_limit 1 $limit --load new
     done
