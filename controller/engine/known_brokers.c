@@ -4,6 +4,7 @@
 #include "controller/engine/cluster_files.h"
 #include "controller/kafka/znodes.h"
 #include "fs/base/input.h"
+#include "fs/base/json_reader.h"
 #include "fs/base/directory.h"
 #include "fs/base/explain.h"
 #include "fs/base/relocation.h"
@@ -95,7 +96,7 @@ int known_brokers_open(
     k->errors = errors;
     int rc = input_read(k->file, INPUT_MAX_SETTINGS, &k->saved, &len, &why);
     if (rc == 0) {
-        k->doc = cJSON_Parse(k->saved);
+        k->doc = json_read(k->saved, len, JSON_ANY_BYTES, NULL);
         if (!is_document(k->doc))
             *ret_why = g_strdup_printf(
                     "%s: the file is damaged; remove it, unless %s is a copy of another cluster directory", k->file,

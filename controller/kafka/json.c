@@ -1,6 +1,9 @@
 #include "controller/kafka/json.h"
 
+#include <math.h>
 #include <string.h>
+#include "fs/base/encoding.h"
+#include "fs/base/json_reader.h"
 #include "fs/base/text.h"
 
 bool json_fail(char **ret_why, const char *fmt, ...)
@@ -15,6 +18,22 @@ bool json_fail(char **ret_why, const char *fmt, ...)
 }
 
 /* ---- reading ---- */
+
+cJSON *json_parse(const char *text, size_t len, char **ret_why)
+{
+    return json_read(text, len, 0, ret_why);
+}
+
+cJSON *json_parse_with_nul(const char *text, size_t len, char **ret_why)
+{
+    return json_read(text, len, JSON_NUL, ret_why);
+}
+
+cJSON *json_parse_as_kafka(const char *text, size_t len)
+{
+    size_t mark = encoding_mark(text, len);
+    return json_read(text + mark, len - mark, JSON_AS_KAFKA | JSON_NUL, NULL);
+}
 
 cJSON *json_document(const struct bytes *data, char **ret_why)
 {
@@ -34,6 +53,30 @@ cJSON *json_document_by(typeof(json_parse) *parse, const struct bytes *data, cha
         return NULL;
     }
     return root;
+}
+
+char *json_bare_text(const cJSON *item)
+{
+    if (cJSON_IsBool(item))
+        return g_strdup(cJSON_IsTrue(item) ? "true" : "false");
+    if (!cJSON_IsNumber(item))
+        return NULL;
+    return item->valuestring ? g_strdup(item->valuestring) : g_strdup_printf("%.0f", item->valuedouble);
+}
+
+bool json_integer(const cJSON *item, int64_t min, int64_t max, int64_t *ret)
+{
+    if (!cJSON_IsNumber(item))
+        return false;
+    if (item->valuestring != NULL)
+        return json_decimal(item->valuestring, strlen(item->valuestring), min, max, ret);
+    if (fabs(item->valuedouble) >= 1e15 || item->valuedouble != trunc(item->valuedouble))
+        return false;
+    int64_t value = (int64_t)item->valuedouble;
+    if (value < min || value > max)
+        return false;
+    *ret = value;
+    return true;
 }
 
 bool json_field_int32(const cJSON *object, const char *key, int32_t *ret, char **ret_why)

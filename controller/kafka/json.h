@@ -8,10 +8,6 @@ bool json_fail(char **ret_why, const char *fmt, ...) __attribute__((format(print
 /* Data as a JSON object, or NULL with the reason (null, empty, broken, no object). */
 cJSON *json_document(const struct bytes *data, char **ret_why);
 cJSON *json_document_by(typeof(json_parse) *parse, const struct bytes *data, char **ret_why);
-/* Like json_parse(), but an object that is a member of the document may end with a comma. */
-cJSON *json_parse_with_last_comma(const char *text, size_t len, char **ret_why);
-/* The same, but such an array may end with a comma too, and U+0000 is allowed as in json_parse_with_nul(). */
-cJSON *json_parse_acl_file(const char *text, size_t len, char **ret_why);
 /* Returns a parsed number or boolean as it was written, or NULL for any other value. The caller frees it. */
 char *json_bare_text(const cJSON *item);
 /* Required fields of an object. */
@@ -26,19 +22,6 @@ bool json_decimal(const char *text, size_t len, int64_t min, int64_t max, int64_
 /* The members of `object` that are none of `known` (ended by NULL), as `,"name":value,...` to be written back; NULL:
  * none. */
 char *json_unknown_members(const cJSON *object, const char *const *known);
-
-/* ---- telling the user where a fault is ---- */
-struct json_key {
-    char *name;
-    int depth; /* 1 in the outermost object */
-    size_t offset;
-};
-/* Returns the keys (struct json_key) of all objects in the order of the text, up to its first fault. */
-GArray *json_list_keys(const char *text, size_t len);
-/* Returns "line L, column C". The caller frees it. */
-char *json_position(const char *text, size_t offset);
-/* The same for the key of `item`, or else for the next key. `doc` was parsed from the text. NULL gives the start. */
-char *json_position_of(const char *text, const cJSON *doc, const cJSON *item);
 
 /* ---- writing ---- */
 /* A JSON string as Jackson writes it: quotes, backslash and control characters are escaped, the rest is UTF-8. */

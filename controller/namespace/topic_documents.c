@@ -10,6 +10,7 @@
 #include "controller/namespace/topic_actions.h"
 #include "controller/namespace/values.h"
 #include "controller/namespace/written_text.h"
+#include "fs/base/json_reader.h"
 #include "fs/base/text.h"
 
 static bool keeps_topic(const cJSON *topic)
@@ -61,7 +62,7 @@ static void quote_value(cJSON *value)
 /* Parses a document. It turns quoted counts into numbers, and the values of configs into strings. */
 static cJSON *parse_json(const char *text, char **ret_why)
 {
-    cJSON *doc = json_parse_with_last_comma(text, strlen(text), ret_why);
+    cJSON *doc = json_read(text, strlen(text), JSON_OBJECT_COMMA, ret_why);
     const cJSON *topics = cJSON_GetObjectItemCaseSensitive(doc, "topics");
     for (const cJSON *topic = topics ? topics->child : NULL; topic; topic = topic->next) {
         const cJSON *config = cJSON_GetObjectItemCaseSensitive(topic, "config");
@@ -106,15 +107,12 @@ char *topics_why_malformed(const char *written, size_t len)
 {
     g_autoptr(Bytes) raw = bytes_new(written, len), text = written_text_clean(raw);
     g_autofree char *why = NULL;
-    g_autoptr(cJSON) doc = json_parse_with_last_comma(text->data, text->len, &why);
+    g_autoptr(cJSON) doc = json_read(text->data, text->len, JSON_OBJECT_COMMA, &why);
     if (doc)
         return NULL;
-    g_autoptr(GArray) keys = json_list_keys(text->data, text->len);
-    for (guint i = keys->len; i-- > 0;) {
-        const struct json_key *key = &g_array_index(keys, struct json_key, i);
-        if (key->depth == TOPIC_DEPTH)
-            return g_strdup_printf("%s, in or after topic \"%s\"", why, text_clip(key->name));
-    }
+    g_autofree char *topic = json_key_before_fault(text->data, text->len, JSON_OBJECT_COMMA);
+    if (topic)
+        return g_strdup_printf("%s, in or after topic \"%s\"", why, text_clip(topic));
     return g_strconcat(why, "; a document looks like {\"topics\":{\"orders\":{\"partitions\":3}}}", NULL);
 }
 
@@ -135,8 +133,8 @@ static bool parse_field(const cJSON *topic, const cJSON *field, struct create_to
     return strcmp(field->string, "version") != 0 || check_version(topic, 1, /* required= */ true, ret_why);
 }
 
-static bool parse_topic(const char *text, const cJSON *doc, const cJSON *topic, GHashTable *deletions,
-        struct create_topic *ret, char **ret_why)
+static bool parse_topic(
+        const char *text, const cJSON *topic, GHashTable *deletions, struct create_topic *ret, char **ret_why)
 {
     g_autofree char *why = g_strdup(topic_name_why_bad(topic->string));
     if (!why && !cJSON_IsObject(topic))
@@ -150,7 +148,7 @@ static bool parse_topic(const char *text, const cJSON *doc, const cJSON *topic, 
         g_hash_table_insert(deletions, g_strdup(topic->string), g_strdup(cJSON_IsString(id) ? id->valuestring : ""));
     if (!why)
         return true;
-    g_autofree char *position = json_position_of(text, doc, field ? field : topic);
+    g_autofree char *position = json_position(text, json_offset(field ? field : topic));
     return json_fail(ret_why, "%s: topic \"%s\": %s", position, text_clip(topic->string), why);
 }
 
@@ -187,7 +185,7 @@ GArray *topics_parse(const char *text, GHashTable *deletions, char **ret_why)
     }
     const cJSON *bad = find_bad_member(doc, &why);
     if (bad) {
-        g_autofree char *position = json_position_of(text, doc, bad == doc ? NULL : bad);
+        g_autofree char *position = json_position(text, json_offset(bad));
         *ret_why = g_strdup_printf("%s: %s", position, why);
         return NULL;
     }
@@ -195,7 +193,7 @@ GArray *topics_parse(const char *text, GHashTable *deletions, char **ret_why)
     g_array_set_clear_func(topics, clear_topic);
     for (const cJSON *item = cJSON_GetObjectItemCaseSensitive(doc, "topics")->child; item; item = item->next) {
         struct create_topic topic = {.scope = SCOPE_KEYS};
-        if (!parse_topic(text, doc, item, deletions, &topic, ret_why))
+        if (!parse_topic(text, item, deletions, &topic, ret_why))
             return NULL;
         GArray *config = config_edits_new();
         config_text_object(item, config);

@@ -7,9 +7,6 @@ void plan_topics(const struct admin *a, const char *text, struct plan *ret);
 /* Returns the text's JSON syntax error, to be freed, or NULL. It names the topic in or after which the error is. */
 char *topics_why_malformed(const char *written, size_t len);
 
-/* The depth of a topic's name in struct json_key. */
-enum { TOPIC_DEPTH = 2 };
-
 /* Parses a document for `admin/topics`. Returns its topics (struct create_topic) in the order of the text, or NULL with
  * a reason that has the position. The array owns their names and configs. Pure.
  *

@@ -11,8 +11,11 @@
 #include "controller/namespace/topic_documents.h"
 #include "controller/namespace/values.h"
 #include "controller/namespace/written_text.h"
+#include "fs/base/json_reader.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
+
+enum { ACL_FILE_FLAGS = JSON_OBJECT_COMMA | JSON_ARRAY_COMMA | JSON_NUL };
 
 /* Returns the text, or NULL after complaining. An empty file is an error, because a failed shell redirection leaves
  * one, which must not revoke anything. */
@@ -85,15 +88,13 @@ GHashTable *repository_parse_topics(const struct repository *r, struct complaint
         complain(c, name, "%s", why);
     if (!topics)
         return definitions;
-    g_autoptr(GArray) keys = json_list_keys(text->data, text->len);
-    size_t line = 1, offset = 0;
-    for (guint i = 0, next = 0; i < keys->len; i++) {
-        const struct json_key *key = &g_array_index(keys, struct json_key, i);
-        for (; offset < key->offset; offset++)
+    g_autoptr(cJSON) doc = json_read(text->data, text->len, JSON_OBJECT_COMMA, NULL);
+    size_t line = 1, offset = 0, next = 0;
+    for (const cJSON *item = cJSON_GetObjectItemCaseSensitive(doc, "topics")->child; item; item = item->next) {
+        for (; offset < json_offset(item); offset++)
             line += text->data[offset] == '\n';
-        if (key->depth == TOPIC_DEPTH)
-            add_topic(definitions, &g_array_index(topics, struct create_topic, next++), deletions,
-                    topic_origin(r, key->name, line), c);
+        add_topic(definitions, &g_array_index(topics, struct create_topic, next++), deletions,
+                topic_origin(r, item->string, line), c);
     }
     return definitions;
 }
@@ -106,9 +107,9 @@ struct parsing {
 };
 
 /* Complains of the file, with the position of `item`. `item` is NULL if `why` already says where the fault is. */
-static void reject(const struct parsing *p, const cJSON *doc, const cJSON *item, const char *why)
+static void reject(const struct parsing *p, const cJSON *item, const char *why)
 {
-    g_autofree char *position = item ? json_position_of(p->text->data, doc, item) : NULL;
+    g_autofree char *position = item ? json_position(p->text->data, json_offset(item)) : NULL;
     complain(p->complaints, p->definition->origin, "%s%s%s", item ? position : "", item ? ": " : "", why);
 }
 
@@ -118,7 +119,7 @@ static bool reject_unsupported_field(const struct parsing *p, const cJSON *doc)
     g_autofree char *why = NULL;
     const cJSON *field = schema_find_unsupported(p->definition->path, doc, NULL, &why);
     if (field)
-        reject(p, doc, field, why);
+        reject(p, field, why);
     return field != NULL;
 }
 
@@ -145,22 +146,22 @@ static void parse_acls(const struct parsing *p)
 {
     g_autofree char *why = NULL;
     g_autoptr(GArray) acls = acls_decode(NULL);
-    g_autoptr(cJSON) doc = json_parse_acl_file(p->text->data, p->text->len, &why);
+    g_autoptr(cJSON) doc = json_read(p->text->data, p->text->len, ACL_FILE_FLAGS, &why);
     const cJSON *list = cJSON_GetObjectItemCaseSensitive(doc, "acls");
     if (reject_unsupported_field(p, doc))
         return;
     for (const cJSON *entry = cJSON_IsArray(list) ? list->child : NULL; entry; entry = entry->next) {
         if (!read_acl_entry(p->dialect, entry, acls, &why)) {
-            reject(p, doc, entry, why);
+            reject(p, entry, why);
             return;
         }
     }
     if (acl_text_is_line(p->text->data, p->text->len)) {
-        reject(p, NULL, NULL,
+        reject(p, NULL,
                 "line 1: expected JSON, such as {\"version\":1,\"acls\":[{\"principal\":\"User:app\","
                 "\"permissionType\":\"Allow\",\"operation\":\"Read\",\"host\":\"*\"}]}");
     } else if (!doc || !check_acl(p->dialect, doc, &why)) {
-        reject(p, doc, doc, why);
+        reject(p, doc, why);
     } else {
         definition_set_acls(p->definition, g_steal_pointer(&acls));
     }
@@ -176,7 +177,7 @@ static void check_quota_document(
         bool is_password = credential_mechanism(item->string) != 0;
         config_forms_read_rate(e, item->string, &value);
         if (!is_password && config_check_pair(e, old, item->string, value, &why) != 0)
-            reject(p, doc, item, why);
+            reject(p, item, why);
     }
 }
 
@@ -207,14 +208,14 @@ static void parse_quota(const struct parsing *p, struct mirror *tree)
     if (reject_unsupported_field(p, doc))
         return;
     if (config_entity_parse(p->dialect, path + strlen("/config/"), &e, &why) != 0)
-        reject(p, NULL, NULL, why);
+        reject(p, NULL, why);
     else if (config_text_whole(
                      p->dialect, path, stored, /* cluster_judges= */ false, p->text, edits, &document, &why) != 0)
-        reject(p, doc, find_non_string_value(doc), why);
+        reject(p, find_non_string_value(doc), why);
     else if (document)
         check_quota_document(p, &e, doc, stored);
     else if (edits->len == 0)
-        reject(p, NULL, NULL, "the file is empty, except for comments");
+        reject(p, NULL, "the file is empty, except for comments");
     for (guint i = 0; !why && i < edits->len; i++) {
         struct config_edit *edit = &g_array_index(edits, struct config_edit, i);
         if (document)
@@ -247,7 +248,7 @@ static char *read_full_path(const struct repository *r, const char *file)
 {
     __attribute__((cleanup(complaints_clear))) struct complaints ignored = {0};
     g_autoptr(Bytes) text = read_text(r, file, &ignored);
-    g_autoptr(cJSON) doc = text ? json_parse_acl_file(text->data, text->len, NULL) : NULL;
+    g_autoptr(cJSON) doc = text ? json_read(text->data, text->len, ACL_FILE_FLAGS, NULL) : NULL;
     const char *path = string_field(doc, PATH_FIELD);
     return path && definition_has_file(path, file) ? g_strdup(path) : NULL;
 }

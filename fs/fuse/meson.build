@@ -1,7 +1,6 @@
 # the pure parts, which the unit tests use without FUSE
-libstaging = static_library('staging', files('json_pieces.c', 'staging.c'),
-    include_directories: root, dependencies: [tree_dep, yajl])
-staging_dep = declare_dependency(link_with: libstaging, dependencies: [tree_dep, yajl])
+libstaging = static_library('staging', files('staging.c'), include_directories: root, dependencies: tree_dep)
+staging_dep = declare_dependency(link_with: libstaging, dependencies: tree_dep)
 libcallers = static_library('callers', files(
     'callers/history.c', 'callers/programs.c', 'callers/rules.c', 'callers/rules_copies.c', 'callers/rules_editors.c',
     'callers/rules_reasons.c', 'callers/rules_removals.c', 'callers/rules_replacements.c'),

@@ -11,10 +11,10 @@ struct staging {
     size_t reserved;          /* what the budget has been charged */
     size_t write_end;         /* end of the last write */
     bool uncut;               /* a document ends there, and something follows */
-    struct json_pieces *json; /* has been fed a prefix of the content; NULL: to be made anew */
-    size_t json_start;        /* from this offset on */
-    size_t blank_end;         /* Only a byte order mark and white space come before this offset. */
-    bool takes_last_comma;
+    struct json_reader *json; /* It has read the content up to `json_end`. NULL: to be made anew. */
+    size_t json_end;
+    size_t blank_end; /* Only a byte order mark and white space come before this offset. */
+    unsigned json_flags;
     /* to take the last change back */
     GByteArray *undo_bytes; /* what stood at undo_offset */
     size_t undo_offset, undo_len;
@@ -25,6 +25,7 @@ struct staging *staging_new(struct staging_budget *budget, size_t max)
     struct staging *s = g_new0(struct staging, 1);
     s->budget = budget;
     s->max = max;
+    s->json_flags = JSON_NUL;
     s->content = g_byte_array_new();
     s->undo_bytes = g_byte_array_new();
     return s;
@@ -32,7 +33,7 @@ struct staging *staging_new(struct staging_budget *budget, size_t max)
 
 void staging_allow_last_comma(struct staging *s)
 {
-    s->takes_last_comma = true;
+    s->json_flags |= JSON_OBJECT_COMMA;
 }
 
 void staging_free(struct staging *s)
@@ -42,7 +43,7 @@ void staging_free(struct staging *s)
     atomic_fetch_sub(&s->budget->used, s->reserved);
     g_byte_array_unref(s->content);
     g_byte_array_unref(s->undo_bytes);
-    json_pieces_free(s->json);
+    json_reader_free(s->json);
     g_free(s);
 }
 
@@ -67,10 +68,8 @@ static void changed_from(struct staging *s, size_t offset)
 {
     if (offset < s->blank_end)
         s->blank_end = 0;
-    if (s->json && offset < s->json_start + json_pieces_len(s->json)) {
-        json_pieces_free(s->json);
-        s->json = NULL;
-    }
+    if (offset < s->json_end)
+        g_clear_pointer(&s->json, json_reader_free);
 }
 
 static void remember(struct staging *s, size_t offset, size_t len)
@@ -159,17 +158,6 @@ static size_t value_start(const struct staging *s)
     return encoding_mark_begun(staging_data(s), s->content->len);
 }
 
-static char *describe(const struct staging *s)
-{
-    size_t line = 1, column = 1, at = MIN(s->json_start + json_pieces_error_at(s->json), s->content->len);
-    for (size_t i = s->json_start; i < at; i++) {
-        column++;
-        if (s->content->data[i] == '\n')
-            line++, column = 1;
-    }
-    return g_strdup_printf("line %zu, column %zu: %s", line, column, json_pieces_why(s->json));
-}
-
 /* Each write asks this, so the search goes on where the last one has ended. */
 bool staging_is_blank(struct staging *s)
 {
@@ -186,17 +174,15 @@ bool staging_begins_object(struct staging *s)
 
 enum verdict staging_check_json(struct staging *s, char **ret_why)
 {
+    g_autofree char *why = NULL;
+    size_t start = value_start(s);
     s->uncut = false;
-    if (value_start(s) == s->content->len)
+    if (start == s->content->len)
         return VERDICT_EMPTY;
-    if (!s->json) {
-        s->json = json_pieces_new();
-        s->json_start = value_start(s);
-        if (s->takes_last_comma)
-            json_pieces_allow_last_comma(s->json);
-    }
-    size_t fed = s->json_start + json_pieces_len(s->json);
-    enum verdict v = json_pieces_add(s->json, staging_data(s) + fed, s->content->len - fed);
+    if (!s->json)
+        s->json = json_reader_new(s->json_flags);
+    s->json_end = s->content->len;
+    enum verdict v = json_reader_check(s->json, staging_data(s) + start, s->content->len - start, &why);
     if (v == VERDICT_PREFIX && !staging_begins_object(s)) {
         *ret_why = g_strdup("expected a JSON object: {...}");
         return VERDICT_IMPOSSIBLE;
@@ -204,15 +190,15 @@ enum verdict staging_check_json(struct staging *s, char **ret_why)
     if (v != VERDICT_IMPOSSIBLE)
         return v;
     if (s->write_end < s->content->len) {
-        struct json_pieces *before = json_pieces_new();
-        enum verdict going_on = json_pieces_add(
-                before, staging_data(s) + s->json_start, MAX(s->write_end, s->json_start) - s->json_start);
-        json_pieces_free(before);
+        struct json_reader *before = json_reader_new(s->json_flags);
+        enum verdict going_on =
+                json_reader_check(before, staging_data(s) + start, MAX(s->write_end, start) - start, NULL);
+        json_reader_free(before);
         s->uncut = going_on == VERDICT_COMPLETE;
         if (going_on != VERDICT_IMPOSSIBLE)
             return VERDICT_PREFIX;
     }
-    *ret_why = describe(s);
+    *ret_why = g_steal_pointer(&why);
     return v;
 }
 

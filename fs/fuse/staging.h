@@ -7,7 +7,7 @@
 #include <glib.h>
 #include <stdatomic.h>
 #include <stdbool.h>
-#include "fs/fuse/json_pieces.h"
+#include "fs/base/json_reader.h"
 
 /* Memory that several may take up together. */
 struct staging_budget {
@@ -19,7 +19,7 @@ struct staging;
 
 /* `max`: the most bytes it may hold. The budget is borrowed. */
 struct staging *staging_new(struct staging_budget *budget, size_t max);
-/* Works as json_pieces_allow_last_comma() does, for a value that is only appended to. */
+/* Allows what JSON_OBJECT_COMMA allows. Call it before the first check. */
 void staging_allow_last_comma(struct staging *s);
 void staging_free(struct staging *s);
 

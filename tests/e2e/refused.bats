@@ -89,8 +89,8 @@ bad() { # bad FILE TEXT: is refused with a reason, and changes nothing
 echo 99 >controller_epoch#EPERM /controller_epoch: the cluster depends on this node
 echo 2 >controller#the controller is elected
 echo '{}' >config/changes/note#invalid name
-echo $'bad\n' >brokers/topics/t/.data#line 1, column 2
-echo $'{\n"version":x,\n"config":{}\n}' >config/topics/t#line 2, column 12
+echo $'bad\n' >brokers/topics/t/.data#line 1, column 1
+echo $'{\n"version":x,\n"config":{}\n}' >config/topics/t#line 2, column 11
 echo $'{\n"version":1,\n"partitions":[{"topic":"t"}]\n}\n' >admin/reassign_partitions#partition is missing
 python3 -c 'open("config/topics/t", "w").truncate(10**9)'#EFBIG
 yes 1 | tr -d '\n' | dd bs=4096 of=.state/brokers/1/replication#EFBIG

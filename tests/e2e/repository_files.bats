@@ -269,7 +269,7 @@ topics.json|{"topics":{\n"orders":{"replication_factor":3}}}|line 2*plans/replic
 topics.json|{"topics":{\n"orders":{"config":{"flush.ms":"soon"}}}}|line 2*soon
 topics.json|\xff\xfe{\0}\0|UTF-16
 access/kafka-acl/Topic/orders| |empty
-access/kafka-acl/Topic/t|{"version":1,"acls":[\n{$entry,"operation":"Read"},\n{$entry,"operation":"Reed"}]}|line 3, column 2: operation
+access/kafka-acl/Topic/t|{"version":1,"acls":[\n{$entry,"operation":"Read"},\n{$entry,"operation":"Reed"}]}|line 3, column 1: operation
 access/kafka-acl/Topic/t|{"version":1,"acls":[\n{$entry|line 3, column 1: unexpected end
 access/kafka-acl/Topic/t|Allow Read * User:a|expected JSON
 access/kafka-acl/Cluster/prod|{"version":1,"acls":[{$entry,"operation":"Create"}]}|kafka-cluster

@@ -153,12 +153,12 @@ entry() { echo "{\"principal\":\"User:${3-a,]}\",\"permissionType\":\"$1\",\"ope
     done <<END
 ,|line 1, column 22: expected a value
 $good,\n ,|line 2, column 2: expected a value
-$good,\n$(entry ALLOW ANY),|line 2, column 2: operation: "ANY"
-$good,\n$(entry ALLOW UNKNOWN),|line 2, column 2: operation: "UNKNOWN"
-$good,\n$(entry ALLOW DESCRIBE_CONFIG),|line 2, column 2: operation: "DESCRIBE_CONFIG"
-$good,\n$(entry ANY READ),|line 2, column 2: permissionType: "ANY"
-$(entry Allow Read 'a\\u0000'),\n$(entry UNKNOWN READ),|line 2, column 2: permissionType: "UNKNOWN"
-$good,\n{"principal":"User:a","permissionType":"DENY","operation":7},|line 2, column 2: operation
+$good,\n$(entry ALLOW ANY),|line 2, column 1: operation: "ANY"
+$good,\n$(entry ALLOW UNKNOWN),|line 2, column 1: operation: "UNKNOWN"
+$good,\n$(entry ALLOW DESCRIBE_CONFIG),|line 2, column 1: operation: "DESCRIBE_CONFIG"
+$good,\n$(entry ANY READ),|line 2, column 1: permissionType: "ANY"
+$(entry Allow Read 'a\\u0000'),\n$(entry UNKNOWN READ),|line 2, column 1: permissionType: "UNKNOWN"
+$good,\n{"principal":"User:a","permissionType":"DENY","operation":7},|line 2, column 1: operation
 END
     rm "$ACLS/Topic/t"
     put "$QUOTAS/clients/json" "{\"config\":{\"consumer_byte_rate\":\"1.0E7\",\n\"$RATE\":\"1.0E19\"}}"

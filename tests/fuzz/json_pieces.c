@@ -1,37 +1,29 @@
-/* JSON that comes in pieces: the verdict must not depend on the cuts, and must agree with the parser of whole values.
- */
+/* JSON that comes in pieces: the verdict must not depend on the cuts, and must agree with the reader of whole texts. */
 #include <glib.h>
-#include "controller/kafka/json.h"
-#include "fs/fuse/json_pieces.h"
+#include <string.h>
+#include "fs/base/json_reader.h"
 #include "tests/fuzz/fuzz.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *input, size_t size)
 {
-    struct json_pieces *whole = json_pieces_new(), *pieces = json_pieces_new();
-    enum verdict at_once, in_pieces = VERDICT_EMPTY;
-    g_autofree char *why = NULL;
-    cJSON *parsed;
-
-    if (size % 2 == 1) {
-        json_pieces_allow_last_comma(whole);
-        json_pieces_allow_last_comma(pieces);
-    }
-    at_once = json_pieces_add(whole, input, size);
-    for (size_t at = 0, step; at < size; at += step) {
-        step = 1 + input[at] % 7;
-        step = step < size - at ? step : size - at;
-        in_pieces = json_pieces_add(pieces, input + at, step);
-        if (in_pieces == VERDICT_IMPOSSIBLE)
-            break;
+    const char *text = (const char *)input;
+    unsigned flags = size % 2 == 1 ? JSON_OBJECT_COMMA | JSON_ARRAY_COMMA | JSON_NUL : 0;
+    struct json_reader *whole = json_reader_new(flags), *pieces = json_reader_new(flags);
+    g_autofree char *why = NULL, *why_read = NULL;
+    enum verdict at_once = json_reader_check(whole, text, size, &why), in_pieces = VERDICT_EMPTY;
+    for (size_t at = 0; at < size;) {
+        at = MIN(size, at + 1 + input[at] % 7);
+        in_pieces = json_reader_check(pieces, text, at, NULL);
     }
     FUZZ_CHECK(at_once == in_pieces);
-    FUZZ_CHECK(at_once != VERDICT_IMPOSSIBLE || json_pieces_why(whole) != NULL);
-    parsed = (size % 2 == 1 ? json_parse_with_last_comma : json_parse)((const char *)input, size, &why);
-    /* the parser also refuses duplicate keys and numbers out of range, and never takes what is no document */
-    FUZZ_CHECK(!parsed || at_once == VERDICT_COMPLETE);
-    FUZZ_CHECK(parsed || why);
+    FUZZ_CHECK((at_once == VERDICT_IMPOSSIBLE) == (why != NULL));
+    cJSON *parsed = json_read(text, size, flags, &why_read);
+    FUZZ_CHECK(parsed ? at_once == VERDICT_COMPLETE : why_read != NULL);
+    FUZZ_CHECK(!why || strcmp(why, why_read) == 0 || strstr(why_read, "duplicate key"));
     cJSON_Delete(parsed);
-    json_pieces_free(whole);
-    json_pieces_free(pieces);
+    cJSON_Delete(json_read(text, size, JSON_AS_KAFKA | JSON_NUL, NULL));
+    g_free(json_key_before_fault(text, size, flags));
+    json_reader_free(whole);
+    json_reader_free(pieces);
     return 0;
 }

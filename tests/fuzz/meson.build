@@ -8,7 +8,7 @@ fuzz_targets = {
     'config': [namespace_dep],
     'faults': [faults_dep],
     'jaas': [net_dep],
-    'json_pieces': [fusefs_dep, kafka_dep],
+    'json_pieces': [base_dep],
     'keys': [net_dep],
     'kraft': [kraft_dep],
     'load': [store_dep],

@@ -11,20 +11,29 @@
 #include "controller/kafka/lookup.h"
 #include "fs/fuse/staging.h"
 
+/* Checks the text whole and byte by byte. Both must give the same verdict, and the reason of json_read(). */
+static enum verdict check_with(const char *text, size_t len, unsigned flags)
+{
+    g_autofree char *why = NULL, *why_split = NULL, *why_read = NULL;
+    struct json_reader *r = json_reader_new(flags);
+    enum verdict whole = json_reader_check(r, text, len, &why), split = VERDICT_EMPTY;
+    json_reader_free(r);
+    r = json_reader_new(flags);
+    for (size_t i = 1; i <= len && split != VERDICT_IMPOSSIBLE; i++)
+        split = json_reader_check(r, text, i, &why_split);
+    json_reader_free(r);
+    assert_int_equal(split, whole);
+    cJSON_Delete(json_read(text, len, flags, &why_read));
+    if (whole == VERDICT_IMPOSSIBLE) {
+        assert_string_equal(why, why_read);
+        assert_string_equal(why_split, why_read);
+    }
+    return whole;
+}
+
 static enum verdict check(const char *text, size_t len)
 {
-    struct json_pieces *j = json_pieces_new();
-    enum verdict whole = json_pieces_add(j, text, len);
-    json_pieces_free(j);
-    /* Cut anywhere, the verdict is the same. */
-    enum verdict split = VERDICT_EMPTY;
-    j = json_pieces_new();
-    for (size_t i = 0; i < len; i++)
-        split = json_pieces_add(j, text + i, 1);
-    assert_int_equal(json_pieces_len(j), len);
-    assert_int_equal(split, whole);
-    json_pieces_free(j);
-    return whole;
+    return check_with(text, len, 0);
 }
 
 static void expect(enum verdict verdict, const char *text)
@@ -39,11 +48,11 @@ static void test_verdicts(void **state)
     static const char *const prefixes[] = {"{", "[", "{\"a\"", "{\"a\":", "{\"a\":tr", "{\"a\":-", "{\"a\":\"x",
             "{\"a\":1", "{\"a\":1.", "{\"a\":1,", "[1,", "\"s", "\"\\u12", "tru", " { ", "{\"\xc3", "[[[{"};
     static const char *const complete[] = {"{}", " {}", "{} \n\t\r", "[]", "\"s\"", "true", "null", "1", "-1.5e3",
-            "{\"a\":[1,{\"b\":null}]}", "{\"\xc3\xa4\":1}", "{\"a\":1e999}", "{\"a\":1,\"a\":2}"};
+            "{\"a\":[1,{\"b\":null}]}", "{\"\xc3\xa4\":1}", "{\"a\":1,\"a\":2}"};
     static const char *const impossible[] = {"}", "{]", "{\"a\":trx", "{\"a\":1,}", "{\"a\" 1}", "{a:1}", "{'a':1}",
-            "{}x", "{} {}", "{},", "[01]", "[1 2]", "nul l", "[+1]", "[NaN]", "{\"a\":\"\n\"}", "/**/{}",
-            "{\"\xff\":1}", "\"\xc0\x80\"", "\"\xed\xa0\x80\"", "\"\xf5\x80\x80\x80\"", "\xef\xbb\xbf{}", "\"\\x\"",
-            "{\"a\":\"\x01\"}"};
+            "{}x", "{} tr", "{} \"a", "{} {}", "{\v}", "[1e999]", "[\"\\uD800\"]", "{},", "[01]", "[1 2]", "nul l",
+            "[+1]", "[NaN]", "{\"a\":\"\n\"}", "/**/{}", "{\"\xff\":1}", "\"\xc0\x80\"", "\"\xed\xa0\x80\"",
+            "\"\xf5\x80\x80\x80\"", "\xef\xbb\xbf{}", "\"\\x\"", "{\"a\":\"\x01\"}"};
     expect(VERDICT_EMPTY, "");
     expect(VERDICT_EMPTY, " \n\t");
     for (size_t i = 0; i < sizeof prefixes / sizeof *prefixes; i++)
@@ -62,16 +71,9 @@ static void test_last_comma_agrees_with_the_parser(void **state)
     int accepted = 0;
     for (size_t at = 0; at < sizeof document; at++) {
         g_autofree char *text = g_strdup_printf("%.*s,%s", (int)at, document, document + at);
-        g_autoptr(cJSON) parsed = json_parse_with_last_comma(text, strlen(text), NULL);
-        if (!parsed)
-            continue;
-        struct json_pieces *pieces = json_pieces_new();
-        json_pieces_allow_last_comma(pieces);
-        enum verdict verdict = json_pieces_add(pieces, text, strlen(text));
-        json_pieces_free(pieces);
-        if (verdict != VERDICT_COMPLETE)
-            fail_msg("only the parser of whole documents accepts %s", text);
-        accepted++;
+        g_autoptr(cJSON) parsed = json_read(text, strlen(text), JSON_OBJECT_COMMA, NULL);
+        assert_int_equal(check_with(text, strlen(text), JSON_OBJECT_COMMA) == VERDICT_COMPLETE, parsed != NULL);
+        accepted += parsed != NULL;
     }
     /* The comma may stand inside any of the six keys, and after the last member of the outer "o". */
     assert_int_equal(accepted, 2 * 6 + 1);
@@ -87,12 +89,8 @@ static void test_depth(void **state)
     memset(text, '[', JSON_MAX_DEPTH + 1);
     text[JSON_MAX_DEPTH + 1] = '\0';
     expect(VERDICT_IMPOSSIBLE, text);
-    struct json_pieces *j = json_pieces_new();
-    for (int i = 0; i < 100000; i++) /* a bomb is told early, and cannot be made good */
-        json_pieces_add(j, "[", 1);
-    assert_int_equal(json_pieces_add(j, "]", 1), VERDICT_IMPOSSIBLE);
-    assert_non_null(strstr(json_pieces_why(j), "64"));
-    json_pieces_free(j);
+    g_autofree char *bomb = g_strnfill(100000, '[');
+    expect(VERDICT_IMPOSSIBLE, bomb);
 }
 
 /* Each prefix of a document is a prefix, and only the whole is complete. */

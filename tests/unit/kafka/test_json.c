@@ -47,6 +47,8 @@ static void test_accepts_every_kind(void **state)
         assert_accepted(good[i]);
 }
 
+#define BAD_STRING "line 1, column 1: this string has no closing quote, a control character or a wrong escape"
+
 static void test_refuses_with_place(void **state)
 {
     static const struct {
@@ -64,11 +66,11 @@ static void test_refuses_with_place(void **state)
             {"{\n\"a\":1,\n\"b\":2,\n  \"a\":3}", "line 4, column 3: duplicate key \"a\""},
             {"{\"\\u0061\":1,\"a\":2}", "line 1, column 13: duplicate key \"a\""},
             {"01", "line 1, column 1: a number with a leading zero"},
-            {"-", "line 1, column 2: unexpected end of input: expected a digit"},
+            {"-", "line 1, column 1: this number lacks a digit"},
             {"+1", "line 1, column 1: expected a value, not '+'"},
-            {"1.", "line 1, column 3: unexpected end of input: expected a digit after the decimal point"},
+            {"1.", "line 1, column 1: this number lacks a digit"},
             {".5", "line 1, column 1: expected a value, not '.'"},
-            {"1e", "line 1, column 3: unexpected end of input: expected a digit of the exponent"},
+            {"1e", "line 1, column 1: this number lacks a digit"},
             {"[1e999]", "line 1, column 2: a number that is too large"},
             {"0x10", "line 1, column 2: unexpected text after the value"},
             {"NaN", "line 1, column 1: expected a value, not 'N'"},
@@ -76,16 +78,16 @@ static void test_refuses_with_place(void **state)
             {"tru", "line 1, column 1: expected a value, not 't'"},
             {"nullx", "line 1, column 5: unexpected text after the value"},
             {"'a'", "line 1, column 1: expected a value, not '''"},
-            {"\"a", "line 1, column 1: a string without its closing quote"},
-            {"\"a\\", "line 1, column 4: unexpected end of input: expected an escape (one of \"\\/bfnrtu)"},
-            {"\"\\x\"", "line 1, column 3: expected an escape (one of \"\\/bfnrtu), not 'x'"},
-            {"\"\\u12\"", "line 1, column 6: expected a hexadecimal digit, not '\"'"},
-            {"\"\\u0000\"", "line 1, column 2: the character U+0000 is not allowed"},
+            {"\"a", "line 1, column 3: unexpected end of input: expected a closing quote"},
+            {"\"a\\", BAD_STRING},
+            {"\"\\x\"", BAD_STRING},
+            {"\"\\u12\"", BAD_STRING},
+            {"\"\\u0000\"", "line 1, column 1: the character U+0000 is not allowed"},
             {"\"\\uD800\"", "line 1, column 2: unpaired UTF-16 surrogate"},
             {"\"\\uD800\\u0041\"", "line 1, column 2: unpaired UTF-16 surrogate"},
             {"\"\\uDC00\"", "line 1, column 2: unpaired UTF-16 surrogate"},
-            {"\"a\tb\"", "line 1, column 3: control character 0x09 in a string (write \\u0009)"},
-            {"\"a\nb\"", "line 1, column 3: control character 0x0A in a string (write \\u000A)"},
+            {"\"a\tb\"", BAD_STRING},
+            {"\"a\nb\"", BAD_STRING},
             {"[1,\v2]", "line 1, column 4: expected a value, not byte 0x0B"},
             {"\xef\xbb\xbf{}", "line 1, column 1: expected a value, not byte 0xEF"},
             {"\"\xff\"", "line 1, column 2: not UTF-8"},
@@ -94,6 +96,9 @@ static void test_refuses_with_place(void **state)
             {"\"\xf4\x90\x80\x80\"", "line 1, column 2: not UTF-8"},
             {"\"\xc3\xa9\xc3\"", "line 1, column 3: not UTF-8"},
             {"\"\xc3\xa9\"x", "line 1, column 4: unexpected text after the value"},
+            {"[1\f]", "line 1, column 3: expected ',' or ']', not byte 0x0C"},
+            {"[\"\\uD800\\\\x\"]", "line 1, column 3: unpaired UTF-16 surrogate"},
+            {"{} \"a", "line 1, column 4: unexpected text after the value"},
             {"// c\n1", "line 1, column 1: expected a value, not '/'"},
     };
     for (size_t i = 0; i < G_N_ELEMENTS(bad); i++)
