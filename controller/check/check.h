@@ -68,21 +68,20 @@ struct check_source {
 #define OFFSETS_ARE_GONE "the groups have lost their offsets in a rescued topic: set them before consumers start"
 
 struct check_report {
-    GPtrArray *findings;              /* struct finding, the dearest first */
-    GHashTable *keys;                 /* the set of their keys */
-    GArray *steps;                    /* struct step (steps.h) */
-    GPtrArray *sequence;              /* char*: the lines of those steps */
-    bool rescues;                     /* they keep a topic whose deletion has begun */
-    bool is_adopted;                  /* the mount has -o adopt */
-    guint accepted;                   /* findings that were taken out */
-    guint unmatched, first_unmatched; /* lines that accept nothing, and the number of the first */
-    guint unreadable;                 /* nodes that were denied or unreachable, and may hide findings */
-    guint unassigned;                 /* findings that rely on a topic or replica being absent (survey.h) */
-    guint role_findings;              /* findings that compare the brokers' roles with the tree (survey.h) */
-    bool incomplete;                  /* so may a part of the source, a broker file or a log dir */
-    GPtrArray *unproven;              /* char*: the topics to ask for by name (survey.h) */
-    char *looked_at;                  /* "3 brokers, 12 topics, ..." */
-    char *not_checked;                /* what the source does not show */
+    GPtrArray *findings; /* struct finding, the dearest first */
+    GHashTable *keys;    /* the set of their keys */
+    GArray *steps;       /* struct step (steps.h) */
+    GPtrArray *sequence; /* char*: the lines of those steps */
+    bool rescues;        /* they keep a topic whose deletion has begun */
+    bool is_adopted;     /* the mount has -o adopt */
+    guint accepted;      /* findings that were taken out */
+    guint unreadable;    /* nodes that were denied or unreachable, and may hide findings */
+    guint unassigned;    /* findings that rely on a topic or replica being absent (survey.h) */
+    guint role_findings; /* findings that compare the brokers' roles with the tree (survey.h) */
+    bool incomplete;     /* so may a part of the source, a broker file or a log dir */
+    GPtrArray *unproven; /* char*: the topics to ask for by name (survey.h) */
+    char *looked_at;     /* "3 brokers, 12 topics, ..." */
+    char *not_checked;   /* what the source does not show */
 };
 
 struct check_report *check_run(const struct check_source *source);

@@ -1,10 +1,8 @@
 #include "controller/check/report.h"
 
-#include <errno.h>
 #include <string.h>
 #include <cjson/cJSON.h>
 #include "fs/base/text.h"
-#include "fs/base/explain.h"
 
 enum { SHOWN_OF_A_RULE = 20 };
 
@@ -30,64 +28,33 @@ guint report_count(const struct check_report *r, unsigned levels)
 
 /* ---- accepted findings ---- */
 
-#define BLANKS " \t"
-
 static char *key_of(const struct finding *f)
 {
     g_autofree char *path = printable(f->path);
     return g_strconcat(f->rule, " ", path, NULL);
 }
 
-/* `found`: `RULE PATH` -> is it accepted? A path may hold blanks and `#`, so a comment is cut off only afterwards. */
-static bool mark_accepted(GHashTable *found, const char *rule, size_t rule_len, const char *path)
+GHashTable *report_keys(const struct check_report *r)
 {
-    g_autofree char *key = g_strdup_printf("%.*s %s", (int)rule_len, rule, path);
-    if (!g_hash_table_contains(found, key)) {
-        char *comment = strstr(g_strdelimit(key, "\t", ' '), " #");
-        if (comment)
-            *comment = '\0';
-        if (!g_hash_table_contains(found, g_strchomp(key)))
-            return false;
-    }
-    g_hash_table_insert(found, g_steal_pointer(&key), GINT_TO_POINTER(true));
-    return true;
+    GHashTable *keys = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    for (guint i = 0; i < r->findings->len; i++)
+        g_hash_table_insert(keys, key_of(finding_at(r, i)), GINT_TO_POINTER(false));
+    return keys;
 }
 
-static void remove_accepted(struct check_report *r, GHashTable *found)
+void report_accept(struct check_report *r, GHashTable *keys)
 {
     guint kept = 0;
     for (guint i = 0; i < r->findings->len; i++) {
         struct finding *f = r->findings->pdata[i];
         g_autofree char *key = key_of(f);
-        if (g_hash_table_lookup(found, key))
+        if (g_hash_table_lookup(keys, key))
             continue;
         r->findings->pdata[i] = r->findings->pdata[kept];
         r->findings->pdata[kept++] = f;
     }
     r->accepted += r->findings->len - kept;
     g_ptr_array_set_size(r->findings, (gint)kept);
-}
-
-int report_accept(struct check_report *r, const char *text, char **ret_why)
-{
-    g_autoptr(GHashTable) found = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    for (guint i = 0; i < r->findings->len; i++)
-        g_hash_table_insert(found, key_of(finding_at(r, i)), GINT_TO_POINTER(false));
-    for (guint number = 1; *text; number++) {
-        size_t len = strcspn(text, "\n");
-        g_autofree char *line = g_strstrip(g_strndup(text, len));
-        text += len + (text[len] == '\n');
-        if (*line == '\0' || *line == '#')
-            continue;
-        size_t rule_len = strcspn(line, BLANKS);
-        const char *path = line + rule_len + strspn(line + rule_len, BLANKS);
-        if (*path != '/')
-            return explain(-EINVAL, ret_why, "line %u: expected RULE PATH", number);
-        if (!mark_accepted(found, line, rule_len, path) && r->unmatched++ == 0)
-            r->first_unmatched = number;
-    }
-    remove_accepted(r, found);
-    return 0;
 }
 
 /* ---- text ---- */

@@ -2,9 +2,10 @@
 /* What was found, as people and programs read it. Pure. */
 #include "controller/check/check.h"
 
-/* Takes out what has been accepted: `RULE PATH` a line, the path as reports show it; blank lines and those that begin
- * with `#` are skipped. 0, or -EINVAL with the line that is wrong. */
-int report_accept(struct check_report *r, const char *text, char **ret_why);
+/* Returns a table that maps `RULE PATH` of each finding to false. The path is as reports show it. */
+GHashTable *report_keys(const struct check_report *r);
+/* Takes out the findings whose value in such a table is true. */
+void report_accept(struct check_report *r, GHashTable *keys);
 /* How many findings have a level of the set (bits 1 << enum check_level). */
 guint report_count(const struct check_report *r, unsigned levels);
 

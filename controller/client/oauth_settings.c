@@ -5,6 +5,7 @@
 #include "controller/client/timeouts.h"
 #include "fs/base/explain.h"
 #include "fs/base/properties.h"
+#include "fs/base/text.h"
 #include "fs/net/settings.h"
 #include "fs/net/tls.h"
 
@@ -109,15 +110,11 @@ static int read_url(struct oauth_settings *s, const struct reader *r, char **ret
 /* With `encode`, as Java's URLEncoder writes it. To be freed. */
 static char *form_value(const char *text, bool encode)
 {
+    if (!encode)
+        return g_strdup(text);
     GString *out = g_string_new(NULL);
-    for (; *text; text++)
-        if (!encode || g_ascii_isalnum(*text) || strchr(".-*_", *text))
-            g_string_append_c(out, *text);
-        else if (*text == ' ')
-            g_string_append_c(out, '+');
-        else
-            g_string_append_printf(out, "%%%02X", (unsigned char)*text);
-    return g_string_free(out, FALSE);
+    text_append_percent(out, text, strlen(text), TEXT_URL_RESERVED);
+    return g_strdelimit(g_string_free(out, FALSE), " ", '+');
 }
 
 static void add_to_form(GString *form, const char *key, const char *value, bool encode)

@@ -117,7 +117,7 @@ static int read_jaas(const char *file, GHashTable *settings, struct jaas **ret, 
     for (size_t i = 0; i < G_N_ELEMENTS(own); i++)
         if (!path || get(settings, own[i], NULL))
             return 0;
-    if (input_read_text(path, INPUT_MAX_SETTINGS, &text, &why) < 0)
+    if (input_read_text(path, INPUT_TEXT, INPUT_MAX_SETTINGS, &text, &why) < 0)
         return explain(-EINVAL, ret_why, "KAFKA_OPTS: %s", why);
     g_autoptr(Jaas) jaas = jaas_parse(text, JAAS_FILE, "KafkaClient");
     if (jaas->mistake)

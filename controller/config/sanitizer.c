@@ -7,17 +7,7 @@
 char *sanitizer_sanitize(const char *name, size_t len)
 {
     GString *s = g_string_sized_new(len + 16);
-    for (size_t i = 0; i < len; i++) {
-        unsigned char c = (unsigned char)name[i];
-        if (i + 1 < len && text_at_nul(name + i)) {
-            c = 0;
-            i++;
-        }
-        if (g_ascii_isalnum(c) || c == '.' || c == '-' || c == '_')
-            g_string_append_c(s, (char)c);
-        else
-            g_string_append_printf(s, "%%%02X", c);
-    }
+    text_append_percent(s, name, len, TEXT_URL_RESERVED " *");
     return g_string_free(s, FALSE);
 }
 

@@ -3,6 +3,7 @@
 #include <fnmatch.h>
 #include <string.h>
 #include "controller/health/problems.h"
+#include "fs/base/text.h"
 
 #define BLANKS " \t\r"
 #define SPECIAL "*?[\\"
@@ -38,19 +39,11 @@ void ignore_free(IgnoreList *list)
 /* ---- one line ---- */
 
 /* The files for people percent-encode what is not ASCII, and the tables do not. So both spellings are compared in the
- * first form. Each character in `quoted` gets a backslash. */
-static char *to_ascii(const char *text, size_t length, const char *quoted)
+ * first form. */
+static char *to_ascii(const char *text, size_t length)
 {
     GString *out = g_string_new(NULL);
-    for (const char *c = text; c < text + length; c++) {
-        if (!g_ascii_isprint(*c)) {
-            g_string_append_printf(out, "%%%02X", (unsigned char)*c);
-            continue;
-        }
-        if (strchr(quoted, *c))
-            g_string_append_c(out, '\\');
-        g_string_append_c(out, *c);
-    }
+    text_append_percent(out, text, length, "");
     return g_string_free(out, FALSE);
 }
 
@@ -59,7 +52,7 @@ static char *take_field(const char **line)
     const char *field = *line + strspn(*line, BLANKS);
     size_t length = strcspn(field, BLANKS "\n");
     *line = field + length;
-    return to_ascii(field, length, "");
+    return to_ascii(field, length);
 }
 
 static bool is_end_of_line(const char *field)
@@ -87,6 +80,7 @@ static bool parse_limit(const char *field, struct ignore_limits *ret)
 
 enum line_type {
     LINE_SKIPPED,
+    LINE_WITH_PATH,
     LINE_OF_RULE,
     LINE_OF_NO_RULE,
     LINE_WITH_USELESS_AGE,
@@ -121,10 +115,14 @@ static enum line_type match_rules(const struct line *l)
 static enum line_type parse_line(const char *text, struct line *ret)
 {
     ret->rule = take_field(&text);
-    ret->subject = take_field(&text);
-    g_autofree char *limit = take_field(&text), *rest = take_field(&text);
-    if (is_end_of_line(ret->rule) || *ret->subject == '/')
+    if (is_end_of_line(ret->rule))
         return LINE_SKIPPED;
+    text += strspn(text, BLANKS);
+    /* A path may have blanks and `#`, so it takes the rest of the line. */
+    ret->subject = *text == '/' ? g_strchomp(g_strndup(text, strcspn(text, "\n"))) : take_field(&text);
+    if (*ret->subject == '/')
+        return LINE_WITH_PATH;
+    g_autofree char *limit = take_field(&text), *rest = take_field(&text);
     if (*ret->subject == '\0')
         return LINE_MALFORMED;
     if (is_end_of_line(limit))
@@ -214,7 +212,7 @@ static void add_limits(const struct line *l, const char *rule, const char *subje
 struct ignore_limits ignore_find(const IgnoreList *list, const char *rule, const char *subject)
 {
     struct ignore_limits sum = {0};
-    g_autofree char *ascii = to_ascii(subject, strlen(subject), "");
+    g_autofree char *ascii = to_ascii(subject, strlen(subject));
     add_limits(g_hash_table_lookup(list->by_subject, ascii), rule, ascii, &sum);
     add_limits(list->with_wildcard, rule, ascii, &sum);
     return sum;
@@ -222,17 +220,41 @@ struct ignore_limits ignore_find(const IgnoreList *list, const char *rule, const
 
 char *ignore_line(const char *rule, const char *subject)
 {
-    g_autofree char *quoted = to_ascii(subject, strlen(subject), SPECIAL QUOTES);
-    return g_strconcat(rule, " ", quoted, NULL);
+    g_autofree char *ascii = to_ascii(subject, strlen(subject));
+    GString *line = g_string_append_c(g_string_new(rule), ' ');
+    for (const char *c = ascii; *c; c++)
+        g_string_append_printf(line, "%s%c", strchr(SPECIAL QUOTES, *c) ? "\\" : "", *c);
+    return g_string_free(line, FALSE);
 }
 
-void ignore_blank_lines(char *text)
+/* A comment is cut off only if no finding has the whole rest of the line as its path. */
+static bool mark_finding(GHashTable *findings, const struct line *l)
 {
-    for (; *text; text += length_with_newline(text)) {
+    g_autofree char *key = g_strconcat(l->rule, " ", l->subject, NULL);
+    char *comment = g_hash_table_contains(findings, key) ? NULL : strstr(g_strdelimit(key, "\t", ' '), " #");
+    if (comment)
+        *comment = '\0';
+    return g_hash_table_contains(findings, g_strchomp(key)) &&
+           !g_hash_table_insert(findings, g_steal_pointer(&key), GINT_TO_POINTER(true));
+}
+
+bool ignore_mark_findings(const char *text, GHashTable *findings, char **ret_why)
+{
+    unsigned unmatched = 0, first = 0;
+    for (unsigned number = 1; *text; number++, text += length_with_newline(text)) {
         struct line *l = g_new0(struct line, 1);
         enum line_type type = parse_line(text, l);
-        if (type == LINE_OF_RULE || type == LINE_WITH_USELESS_AGE)
-            memset(text, ' ', strcspn(text, "\n"));
+        if (type == LINE_WITH_PATH && !mark_finding(findings, l) && unmatched++ == 0)
+            first = number;
         line_free(l);
+        if (line_errors[type] || type == LINE_OF_NO_RULE) {
+            *ret_why = g_strdup_printf("line %u: expected RULE PATH", number);
+            return false;
+        }
     }
+    if (unmatched == 1)
+        *ret_why = g_strdup_printf("line %u matches no finding", first);
+    else if (unmatched > 1)
+        *ret_why = g_strdup_printf("line %u and %u more match no finding", first, unmatched - 1);
+    return true;
 }

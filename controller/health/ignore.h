@@ -25,5 +25,6 @@ G_DEFINE_AUTOPTR_CLEANUP_FUNC(IgnoreList, ignore_free)
 struct ignore_limits ignore_find(const IgnoreList *list, const char *rule, const char *subject);
 /* Returns the line, in plain ASCII, that ignores exactly this. The caller frees it. */
 char *ignore_line(const char *rule, const char *subject);
-/* Overwrites the lines for these rules with spaces, so that --check skips them and counts the same line numbers. */
-void ignore_blank_lines(char *text);
+/* Reads the file for --check. Each key of `findings` is `RULE PATH`, and its value becomes true if a line names it.
+ * Returns false with a reason if a line is wrong. A line that names no finding only sets `*ret_why`, as a warning. */
+bool ignore_mark_findings(const char *text, GHashTable *findings, char **ret_why);

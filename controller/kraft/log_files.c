@@ -89,7 +89,7 @@ int log_files_read_text(const char *dir, const char *name, char **ret, char **re
     struct stat st;
     if (stat(path, &st) == 0 && !S_ISREG(st.st_mode)) /* opening a FIFO would block */
         return explain(-EINVAL, ret_why, "%s: not a regular file", path);
-    return input_read_text(path, MAX_TEXT, ret, ret_why);
+    return input_read_text(path, INPUT_PROPERTIES, MAX_TEXT, ret, ret_why);
 }
 
 char *segment_path(const char *dir, int64_t offset)

@@ -67,9 +67,9 @@ static bool is_described_config(const char *text, size_t len)
 
 char *written_text_why_refused(const char *text, size_t len)
 {
-    const char *encoding = encoding_wide(text, len);
-    if (encoding)
-        return g_strdup_printf("the text is %s, not UTF-8. Convert it: iconv -f %s -t UTF-8 FILE", encoding, encoding);
+    const char *why = encoding_why_refused(text, len);
+    if (why)
+        return g_strdup(why);
     if (has_curly_quotes(text, len))
         return g_strdup("the JSON has curly quotes, as text from a web page often does: replace each with \"");
     if (acl_text_is_line(text, len))

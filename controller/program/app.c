@@ -140,7 +140,7 @@ static int open_ignore_file(struct app *a, char **ret_why)
 {
     const char *file = a->options->ignore;
     g_autofree char *text = NULL, *why = NULL;
-    if (input_read_text(file, MAX_IGNORE_FILE, &text, ret_why) < 0)
+    if (input_read_text(file, INPUT_TEXT, MAX_IGNORE_FILE, &text, ret_why) < 0)
         return -EINVAL;
     g_autoptr(IgnoreList) patterns = ignore_parse(text, &why);
     g_autofree char *complaint = why ? g_strdup_printf("%s: %s", file, why) : NULL;

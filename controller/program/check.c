@@ -184,13 +184,12 @@ static void ask_roles_again(const struct findings *f)
 static int accept(struct check_report *report, const char *file, const char *text, char **ret_why)
 {
     g_autofree char *why = NULL;
-    int rc = file ? report_accept(report, text, &why) : 0;
-    if (rc < 0)
-        return explain(rc, ret_why, "%s: %s", file, why);
-    if (report->unmatched == 1)
-        log_warning("%s: line %u matches no finding", file, report->first_unmatched);
-    else if (report->unmatched > 1)
-        log_warning("%s: line %u and %u more match no finding", file, report->first_unmatched, report->unmatched - 1);
+    g_autoptr(GHashTable) keys = report_keys(report);
+    if (!ignore_mark_findings(text, keys, &why))
+        return explain(-EINVAL, ret_why, "%s: %s", file, why);
+    if (why)
+        log_warning("%s: %s", file, why);
+    report_accept(report, keys);
     return 0;
 }
 
@@ -241,7 +240,7 @@ static int report_source(const struct findings *f, const struct options *o, bool
         report = check_run(&source);
     }
     int rc = f->is_mounted ? add_findings_of_mount(report, f->source.name, ret_why) : 0;
-    if (rc == 0)
+    if (rc == 0 && o->ignore)
         rc = accept(report, o->ignore, f->accepted, ret_why);
     add_store_faults(report, f->faults); /* these cannot be accepted */
     if (rc == 0)
@@ -261,9 +260,7 @@ int check_source(const struct options *o, char **ret_why)
             .faults = g_ptr_array_new_with_free_func(g_free),
             .unread = g_ptr_array_new_with_free_func(g_free),
     };
-    int rc = o->ignore ? input_read_text(o->ignore, MAX_IGNORE_FILE, &f.accepted, ret_why) : 0;
-    if (f.accepted)
-        ignore_blank_lines(f.accepted);
+    int rc = o->ignore ? input_read_text(o->ignore, INPUT_TEXT, MAX_IGNORE_FILE, &f.accepted, ret_why) : 0;
     if (rc == 0)
         rc = read_source(&f, o, ret_why);
     bool incomplete = rc == -EUCLEAN;

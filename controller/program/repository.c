@@ -247,7 +247,7 @@ static void prepare(struct command_state *s, const struct options *o)
     struct complaints *c = &s->complaints;
     g_autofree char *why = NULL, *expected = NULL;
     if (find_source(o, &s->app.source, &why) != 0 ||
-            (o->expect && input_read_text(o->expect, MAX_EXPECTED_BYTES, &expected, &why) != 0)) {
+            (o->expect && input_read_text(o->expect, INPUT_TEXT, MAX_EXPECTED_BYTES, &expected, &why) != 0)) {
         complain(c, NULL, "%s", why);
         return;
     }

@@ -8,22 +8,13 @@
 
 void append_encoded(GString *out, const char *text, const char *reserved)
 {
-    for (const char *c = text; *c;) {
-        if (g_ascii_isprint(*c) && !strchr(reserved, *c)) {
-            g_string_append_c(out, *c++);
-        } else if (text_at_nul(c)) {
-            g_string_append(out, "%00");
-            c += strlen(TEXT_NUL);
-        } else {
-            char character[8] = {0};
-            memcpy(character, c, strnlen(c, (size_t)(g_utf8_next_char(c) - c)));
-            c += strlen(character);
-            if (!g_ascii_isprint(*character) && path_valid_name(character))
-                g_string_append(out, character);
-            else
-                for (const char *byte = character; *byte; byte++)
-                    g_string_append_printf(out, "%%%02X", (unsigned char)*byte);
-        }
+    for (size_t len; *text; text += len) {
+        char character[8] = {0};
+        len = strnlen(text, (size_t)(g_utf8_next_char(text) - text));
+        if (len > 1 && path_valid_name(memcpy(character, text, len)))
+            g_string_append(out, character);
+        else
+            text_append_percent(out, text, len, reserved);
     }
 }
 

@@ -95,7 +95,7 @@ void repository_open(struct repository *r, const char *directory, struct complai
     r->links = text_set_new();
     g_autofree char *ignore_file = repository_name(r, IGNORE_FILE), *patterns = NULL, *why = NULL;
     if (look_up(r, IGNORE_FILE) && check_regular_file(ignore_file, c) &&
-            input_read_text(ignore_file, INPUT_MAX_SETTINGS, &patterns, &why) != 0)
+            input_read_text(ignore_file, INPUT_TEXT, INPUT_MAX_SETTINGS, &patterns, &why) != 0)
         complain(c, NULL, "%s", why);
     r->ignored = ignored_paths_parse(ignore_file, patterns ? patterns : "", c);
     r->has_topics = look_up(r, TOPICS_FILE);

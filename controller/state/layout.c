@@ -2,6 +2,7 @@
 
 #include <inttypes.h>
 #include <string.h>
+#include "fs/base/text.h"
 #include "fs/base/units.h"
 
 /* A longer cell shifts the rest of its own row, so that one long name does not widen all rows. */
@@ -9,12 +10,7 @@ enum { MAX_ALIGNED_WIDTH = 60, GAP = 2 };
 
 void append_ascii(GString *out, const char *text)
 {
-    for (const char *c = text; *c; c++) {
-        if (g_ascii_isprint(*c))
-            g_string_append_c(out, *c);
-        else
-            g_string_append_printf(out, "%%%02X", (unsigned char)*c);
-    }
+    text_append_percent(out, text, strlen(text), "");
 }
 
 /* Returns how much of the text goes on a line with this much room. It breaks at a space if there is one. */

@@ -15,7 +15,8 @@ struct health judge_snapshot(struct query *q, struct snapshot snapshot, const st
     g_autoptr(IgnoreList) ignored = NULL;
     if (options->ignore_text) {
         ignored = ignore_parse(options->ignore_text, &why);
-    } else if (options->ignore_file && input_read_text(options->ignore_file, MAX_IGNORE_FILE, &text, &why) < 0) {
+    } else if (options->ignore_file &&
+               input_read_text(options->ignore_file, INPUT_TEXT, MAX_IGNORE_FILE, &text, &why) < 0) {
         h.ignore_failure = arena_format(snapshot.memory, "nothing is ignored: %s", why);
     } else if (options->ignore_file) {
         ignored = ignore_parse(text, &why);

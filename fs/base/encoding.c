@@ -5,66 +5,26 @@
 #define MARK "\xEF\xBB\xBF"
 #define MARK_LEN (sizeof MARK - 1)
 
-/* `a` in a pattern stands for an ASCII character of a text. */
-static bool matches(const char *pattern, size_t n, const char *text)
+bool encoding_has_utf16_mark(const char *text, size_t len)
 {
-    for (size_t i = 0; i < n; i++)
-        if (pattern[i] == 'a' ? !g_ascii_isprint(text[i]) && !g_ascii_isspace(text[i]) : pattern[i] != text[i])
-            return false;
-    return true;
+    return len >= 2 && (memcmp(text, "\xFF\xFE", 2) == 0 || memcmp(text, "\xFE\xFF", 2) == 0);
 }
 
-const char *encoding_wide(const char *text, size_t len)
+char *encoding_from_utf16(const char *text, size_t len)
 {
-    static const struct {
-        const char *pattern;
-        size_t len;
-        const char *name;
-    } starts[] = {
-            {"\xFF\xFE\0\0", 4, "UTF-32LE"},
-            {"\0\0\xFE\xFF", 4, "UTF-32BE"},
-            {"\xFF\xFE", 2, "UTF-16LE"},
-            {"\xFE\xFF", 2, "UTF-16BE"},
-            {"a\0a\0", 4, "UTF-16LE"},
-            {"\0a\0a", 4, "UTF-16BE"},
-    };
-    for (size_t i = 0; i < G_N_ELEMENTS(starts); i++)
-        if (len >= starts[i].len && matches(starts[i].pattern, starts[i].len, text))
-            return starts[i].name;
+    g_autofree gunichar2 *units = g_memdup2(text, len);
+    glong n = (glong)len / 2, used = 0;
+    for (glong i = 1; units[0] != 0xFEFF && i < n; i++)
+        units[i] = GUINT16_SWAP_LE_BE(units[i]);
+    g_autofree char *utf8 = g_utf16_to_utf8(units + 1, n - 1, &used, NULL, NULL);
+    return len == 2 * (size_t)(used + 1) ? g_steal_pointer(&utf8) : NULL;
+}
+
+const char *encoding_why_refused(const char *text, size_t len)
+{
+    if (encoding_has_utf16_mark(text, len) || memchr(text, '\0', MIN(len, 2)))
+        return "the text is not UTF-8, but UTF-16, UTF-32 or binary data. Convert it, for example with iconv";
     return NULL;
-}
-
-static gunichar read_unit(const char *text, size_t width, bool big_endian)
-{
-    gunichar unit = 0;
-    for (size_t i = 0; i < width; i++)
-        unit = unit << 8 | (guchar)text[big_endian ? i : width - 1 - i];
-    return unit;
-}
-
-bool encoding_append_wide(GString *utf8, const char *encoding, const char *text, size_t len, size_t *ret_used)
-{
-    size_t width = g_str_has_prefix(encoding, "UTF-16") ? 2 : 4, used = 0;
-    bool big_endian = g_str_has_suffix(encoding, "BE");
-    while (len - used >= width) {
-        gunichar c = read_unit(text + used, width, big_endian);
-        bool begins_pair = width == 2 && c >= 0xD800 && c <= 0xDBFF;
-        if (begins_pair) {
-            if (len - used < 2 * width)
-                break;
-            used += width;
-            gunichar low = read_unit(text + used, width, big_endian);
-            if (low < 0xDC00 || low > 0xDFFF)
-                return false;
-            c = 0x10000 + ((c - 0xD800) << 10) + (low - 0xDC00);
-        }
-        if (!g_unichar_validate(c))
-            return false;
-        g_string_append_unichar(utf8, c);
-        used += width;
-    }
-    *ret_used = used;
-    return true;
 }
 
 char *encoding_to_latin1(const char *utf8)

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <glib.h>
 #include <string.h>
+#include "fs/base/encoding.h"
 #include "fs/base/explain.h"
 #include "fs/base/line_reader.h"
 #include "fs/base/procfs.h"
@@ -35,40 +36,48 @@ int input_read(const char *file, size_t limit, char **ret, size_t *ret_len, char
     return 0;
 }
 
-static void append_as_utf8(GString *out, const struct text_line *line)
+static int append_line(GString *out, const struct text_line *line, enum input_kind kind, char **ret_why)
 {
+    if (memchr(line->text, '\0', line->len))
+        return explain(-EINVAL, ret_why, "line %zu contains a NUL byte: the file is binary, not text", line->number);
     if (g_utf8_validate_len(line->text, line->len, NULL))
         g_string_append_len(out, line->text, (gssize)line->len);
-    else
+    else if (kind == INPUT_PROPERTIES)
         for (size_t i = 0; i < line->len; i++)
             g_string_append_unichar(out, (unsigned char)line->text[i]);
+    else
+        return explain(-EINVAL, ret_why, "line %zu is not UTF-8. Save the file as UTF-8", line->number);
     if (line->ended)
         g_string_append_c(out, '\n');
+    return 1;
 }
 
-int input_text(FILE *in, size_t limit, char **ret, char **ret_why)
+int input_decode(const char *bytes, size_t len, enum input_kind kind, char **ret, char **ret_why)
 {
+    g_autofree char *utf8 = encoding_has_utf16_mark(bytes, len) ? encoding_from_utf16(bytes, len) : NULL;
     g_autoptr(GString) text = g_string_new(NULL);
-    struct line_reader *lines = line_reader_new(in, limit, limit);
+    FILE *in = fmemopen(utf8 ? utf8 : (char *)bytes, utf8 ? strlen(utf8) : len, "r");
+    if (!in)
+        return explain(-errno, ret_why, "%s", g_strerror(errno));
+    struct line_reader *lines = line_reader_new(in, SIZE_MAX, UINT64_MAX);
     struct text_line line;
-    int rc;
-    while ((rc = line_reader_next(lines, &line, ret_why)) > 0 && !memchr(line.text, '\0', line.len))
-        append_as_utf8(text, &line);
+    int rc = 1;
+    while (rc > 0 && (rc = line_reader_next(lines, &line, ret_why)) > 0)
+        rc = append_line(text, &line, kind, ret_why);
     line_reader_free(lines);
-    if (rc > 0)
-        return explain(-EINVAL, ret_why, "line %zu contains a NUL byte: the file is binary, not text", line.number);
+    fclose(in);
     if (rc == 0)
         *ret = g_string_free(g_steal_pointer(&text), FALSE);
     return rc;
 }
 
-int input_read_text(const char *file, size_t limit, char **ret, char **ret_why)
+int input_read_text(const char *file, enum input_kind kind, size_t limit, char **ret, char **ret_why)
 {
-    g_autofree char *why = NULL;
-    FILE *in = fopen(file, "re");
-    if (!in)
-        return refuse(errno, file, ret_why);
-    int rc = input_text(in, limit, ret, &why);
-    fclose(in);
+    g_autofree char *bytes = NULL, *why = NULL;
+    size_t len = 0;
+    int rc = input_read(file, limit, &bytes, &len, ret_why);
+    if (rc < 0)
+        return rc;
+    rc = input_decode(bytes, len, kind, ret, &why);
     return rc < 0 ? explain(rc, ret_why, "%s: %s", file, why) : 0;
 }

@@ -9,8 +9,13 @@
  * 0 or -errno with a line that names the file; -EFBIG above `limit`, a multiple of 1 MiB. */
 int input_read(const char *file, size_t limit, char **ret, size_t *ret_len, char **ret_why);
 
-/* The same as UTF-8 text with LF line ends (fs/base/line_reader.h). A line that is not UTF-8 is read as ISO 8859-1, as
- * Java reads properties. -EINVAL if the file holds a NUL. */
-int input_read_text(const char *file, size_t limit, char **ret, char **ret_why);
-/* The same for an open stream. The reason does not name it. */
-int input_text(FILE *in, size_t limit, char **ret, char **ret_why);
+enum input_kind {
+    INPUT_TEXT,
+    INPUT_PROPERTIES, /* A line that is not UTF-8 is read as ISO 8859-1, which is Java's encoding of properties. */
+};
+
+/* Reads a file in UTF-8, or in UTF-16 with a byte order mark, and returns it as UTF-8 with LF line ends. Another
+ * encoding, or a NUL, gives -EINVAL. */
+int input_read_text(const char *file, enum input_kind kind, size_t limit, char **ret, char **ret_why);
+/* Does the same for the content of a file. The reason does not name the file. */
+int input_decode(const char *bytes, size_t len, enum input_kind kind, char **ret, char **ret_why);

@@ -13,28 +13,22 @@ struct line_reader {
     FILE *in;
     size_t max_line;
     uint64_t max_size, size;
-    size_t number;        /* lines returned */
-    const char *encoding; /* NULL: the bytes need no conversion */
-    GString *raw;         /* read, and not converted yet */
-    GString *text;        /* converted, with LF as the only line end */
-    size_t start;         /* of the next line in `text` */
+    size_t number; /* lines returned */
+    GString *text; /* with LF as the only line end */
+    size_t start;  /* of the next line in `text` */
     bool after_cr, at_end;
+    char chunk[CHUNK];
 };
 
 struct line_reader *line_reader_new(FILE *in, size_t max_line, uint64_t max_size)
 {
     struct line_reader *r = g_new(struct line_reader, 1);
-    *r = (struct line_reader){.in = in,
-            .max_line = max_line,
-            .max_size = max_size,
-            .raw = g_string_new(NULL),
-            .text = g_string_new(NULL)};
+    *r = (struct line_reader){.in = in, .max_line = max_line, .max_size = max_size, .text = g_string_new(NULL)};
     return r;
 }
 
 void line_reader_free(struct line_reader *r)
 {
-    g_string_free(r->raw, TRUE);
     g_string_free(r->text, TRUE);
     g_free(r);
 }
@@ -52,22 +46,6 @@ static void append_with_lf(struct line_reader *r, const char *text, size_t len)
     }
 }
 
-/* A character that the chunk cuts in two stays in `raw`. */
-static bool convert(struct line_reader *r)
-{
-    size_t used = r->raw->len;
-    if (r->encoding) {
-        g_autoptr(GString) utf8 = g_string_sized_new(used);
-        if (!encoding_append_wide(utf8, r->encoding, r->raw->str, r->raw->len, &used))
-            return false;
-        append_with_lf(r, utf8->str, utf8->len);
-    } else {
-        append_with_lf(r, r->raw->str, used);
-    }
-    g_string_erase(r->raw, 0, (gssize)used);
-    return !r->at_end || r->raw->len == 0;
-}
-
 /* A regular file can be refused without reading it. */
 static uint64_t known_size(const struct line_reader *r)
 {
@@ -78,24 +56,18 @@ static uint64_t known_size(const struct line_reader *r)
 
 static int fill(struct line_reader *r, char **ret_why)
 {
-    size_t kept = r->raw->len;
-    g_string_set_size(r->raw, kept + CHUNK);
-    size_t n = fread(r->raw->str + kept, 1, CHUNK, r->in);
+    size_t n = fread(r->chunk, 1, CHUNK, r->in);
     if (ferror(r->in))
         return explain(-EIO, ret_why, "cannot read: %s", g_strerror(errno));
-    g_string_set_size(r->raw, kept + n);
     bool first = r->size == 0;
     r->size += n;
     r->at_end = n < CHUNK;
     if ((first ? known_size(r) : r->size) > r->max_size)
         return explain(-EFBIG, ret_why, "larger than the limit of %u MiB", (unsigned)(r->max_size >> 20));
-    if (first)
-        r->encoding = encoding_wide(r->raw->str, n);
     g_string_erase(r->text, 0, (gssize)r->start);
     r->start = 0;
-    return convert(r) ? 0
-                      : explain(-EINVAL, ret_why, "the text looks like %s, but is not valid in that encoding",
-                                r->encoding);
+    append_with_lf(r, r->chunk, n);
+    return 0;
 }
 
 int line_reader_next(struct line_reader *r, struct text_line *ret, char **ret_why)
@@ -118,6 +90,9 @@ int line_reader_next(struct line_reader *r, struct text_line *ret, char **ret_wh
     }
     if (!newline && len == 0)
         return 0;
+    const char *why = r->number == 0 ? encoding_why_refused(text, len) : NULL;
+    if (why)
+        return explain(-EINVAL, ret_why, "%s", why);
     r->start += len + (newline != NULL);
     text[len] = '\0';
     size_t mark = encoding_mark(text, len); /* on any line: files get concatenated */

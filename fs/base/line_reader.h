@@ -1,7 +1,7 @@
 #pragma once
 /*
- * Reads text line by line, as editors save it: UTF-16 and UTF-32 become UTF-8, byte order marks are dropped, and LF,
- * CRLF or CR ends a line. Other bytes are passed on unchanged. Memory use depends on the longest line only.
+ * Reads text line by line, as editors save it: UTF-8 byte order marks are dropped, and LF, CRLF or CR ends a line.
+ * Other bytes are passed on unchanged. Memory use depends on the longest line only.
  */
 #include <stdbool.h>
 #include <stdint.h>
@@ -20,5 +20,5 @@ struct line_reader;
 struct line_reader *line_reader_new(FILE *in, size_t max_line, uint64_t max_size);
 void line_reader_free(struct line_reader *r);
 
-/* 1: a line; 0: the end; or -errno with a reason: -EFBIG above a limit, -EINVAL for invalid UTF-16 or UTF-32. */
+/* 1: a line; 0: the end; or -errno with a reason: -EFBIG above a limit, -EINVAL for another encoding. */
 int line_reader_next(struct line_reader *r, struct text_line *ret, char **ret_why);

@@ -21,7 +21,7 @@ static int read_file(void *dir, const char *file, char **ret, char **ret_why)
     struct stat st;
     if (stat(path, &st) == 0 && !S_ISREG(st.st_mode))
         return explain(-EINVAL, ret_why, "%s: not a regular file", path);
-    return input_read_text(path, INPUT_MAX_SETTINGS, ret, ret_why);
+    return input_read_text(path, INPUT_PROPERTIES, INPUT_MAX_SETTINGS, ret, ret_why);
 }
 
 struct collected {
@@ -52,7 +52,7 @@ int settings_file_read(const char *file, const char *dir, GHashTable *ret, GHash
     const struct provider_host host = {.ctx = (void *)dir, .getenv = get_variable, .read = read_file};
     struct collected c = {.settings = ret};
     g_autofree char *text = NULL, *why = NULL;
-    int rc = input_read_text(file, INPUT_MAX_SETTINGS, &text, ret_why);
+    int rc = input_read_text(file, INPUT_PROPERTIES, INPUT_MAX_SETTINGS, &text, ret_why);
     if (rc < 0)
         return rc;
     rc = properties_scan(text, strlen(text), collect, &c, &why);

@@ -146,6 +146,18 @@ char *text_shell_word(const char *text)
     return *text && !*p ? g_strdup(text) : g_shell_quote(text);
 }
 
+void text_append_percent(GString *out, const char *text, size_t len, const char *reserved)
+{
+    for (size_t i = 0; i < len; i++) {
+        bool is_nul = i + 1 < len && text_at_nul(text + i);
+        if (g_ascii_isalnum(text[i]) || (g_ascii_isprint(text[i]) && !strchr(reserved, text[i])))
+            g_string_append_c(out, text[i]);
+        else
+            g_string_append_printf(out, "%%%02X", is_nul ? 0 : (unsigned char)text[i]);
+        i += is_nul;
+    }
+}
+
 GArray *text_utf16(const char *text)
 {
     g_autoptr(GArray) all = g_array_new(FALSE, FALSE, sizeof(gunichar2));

@@ -20,6 +20,11 @@ void text_append_without_controls(GString *out, const char *text, size_t len);
  * because they can make one name look like another. */
 void text_append_printable(GString *out, const char *text, size_t len);
 
+/* Percent-encodes the characters in `reserved`, and each byte that is not printable ASCII. TEXT_NUL becomes %00. */
+void text_append_percent(GString *out, const char *text, size_t len, const char *reserved);
+/* These are the characters that Java's URLEncoder reserves, besides the space. */
+#define TEXT_URL_RESERVED "!\"#$%&'()+,/:;<=>?@[\\]^`{|}~"
+
 /* Untrusted text for a reason: at most 80 bytes, cut at a character, and before a password. The result is `text` or one
  * of a few buffers of the thread, good until the fourth call. */
 const char *text_clip(const char *text);

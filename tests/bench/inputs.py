@@ -18,8 +18,8 @@ BROKER = ['broker.id=1\n', 'log.dirs=none\n', 'config.providers=env\n',
           'config.providers.env.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider\n']
 
 
-def save(path, head, lines, **how):
-    with open(path, 'w', **how) as f:
+def save(path, head, lines):
+    with open(path, 'w') as f:
         f.writelines(head)
         f.writelines(lines)
     return path
@@ -45,10 +45,6 @@ def command(*arguments, stdin=os.devnull):
 
 def dump(run, d, n):
     return command('--dump', save(d + '/dump', ROOTS, users(n, 1)))
-
-
-def utf16_dump(run, d, n):
-    return command('--dump', save(d + '/dump', ROOTS, users(n, 1), encoding='utf-16', newline='\r\n'))
 
 
 def load(run, d, n):
@@ -148,7 +144,7 @@ def spaces_before_config(run, d, n):
 
 
 # the larger size, in znodes, lines, entries or bytes
-KINDS = [(snapshot, 500000), (transaction_log, 500000), (metadata_log, 500000), (dump, 500000), (utf16_dump, 500000),
+KINDS = [(snapshot, 500000), (transaction_log, 500000), (metadata_log, 500000), (dump, 500000),
          (load, 500000), (broker_file, 200000), (jaas_config, 500000), (ignore_file, 200000), (lines, 40000),
          (lines_through_cat, 40000), (plan, 20000), (spaces_before_topics, 30000000), (spaces_before_config, 900000)]
 

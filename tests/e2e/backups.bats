@@ -262,8 +262,6 @@ END
 
 @test "a dump is read as editors save it" {
     { printf '\xef\xbb\xbf'; sed 's/$/\r\n\r/' "$TREE"; } | "$KAFKAFS" --dump - | diff - "$TREE"
-    iconv -f UTF-8 -t UTF-16 "$TREE" >wide
-    "$KAFKAFS" --dump wide | diff - "$TREE"
 }
 
 @test "huge files and endless streams are refused in bounded memory" {

@@ -16,7 +16,7 @@ spaced() { sed 's/$/\n/'; }
 windows() { spaced | crlf | marked; }
 cr() { tr '\n' '\r'; }
 utf16() { crlf | iconv -f UTF-8 -t UTF-16; }
-utf16be() { iconv -f UTF-8 -t UTF-16BE; }
+utf16be() { marked | iconv -f UTF-8 -t UTF-16BE; }
 
 # copy TO [BYTES]: writes stdin in pieces of that size.
 copy() {
@@ -32,12 +32,30 @@ append() {
     "$KAFKAFS" --dump "$W/clean" >"$W/expected"
     "$KAFKAFS" --load "$W/loaded" <"$W/clean"
     aligned() { sed -E 's/ (czxid|mzxid|data)=/ \t \1=/g'; }
-    for way in windows cr utf16 utf16be aligned; do
+    for way in windows cr aligned; do
         "$way" <"$W/clean" >"$W/$way"
         "$KAFKAFS" --dump "$W/$way" | cmp - "$W/expected"
         "$KAFKAFS" --load "$W/$way.loaded" <"$W/$way"
         cmp <("$KAFKAFS" --dump "$W/$way.loaded") <("$KAFKAFS" --dump "$W/loaded")
     done
+}
+
+@test "a dump, a broker file or an ignore file in another encoding is refused, and the reason names that" {
+    "$TREE" quota-text >"$W/dump"
+    for encoding in UTF-16 UTF-16LE UTF-32; do
+        iconv -f UTF-8 -t $encoding <"$W/dump" >"$W/wide"
+        run -1 "$KAFKAFS" --load "$W/loaded" <"$W/wide"
+        [[ $output == *'not UTF-8, but UTF-16, UTF-32'* ]]
+        [ ! -e "$W/loaded" ]
+        run -2 "$KAFKAFS" --check "$W/wide"
+        [[ $output == *'not UTF-8, but UTF-16, UTF-32'* ]]
+    done
+    printf '# known\n# Z\xfcrich\n' >"$W/ignore"
+    run -2 "$KAFKAFS" --check "$W/dump" --ignore="$W/ignore"
+    [[ $output == *'ignore: line 2 is not UTF-8'* ]]
+    broker_file 4 | iconv -f UTF-8 -t UTF-32 >"$C/4.properties"
+    start_kafkafs
+    grep -F '4.properties: the text is not UTF-8' "$M/.state/errors"
 }
 
 @test "a dump that an editor saved as Latin-1 is named" {
@@ -66,6 +84,10 @@ append() {
     { broker_file 4 | grep -v ^log.dirs && echo "log.dirs=$dir"; } >"$C/4.properties"
     start_kafkafs
     [ -f "$dir/meta.properties" ]
+    stop_kafkafs
+    grep -qF "$dir" "$C/metadata/brokers"
+    start_kafkafs
+    is "$(broker_state 4)" running
 }
 
 @test "a byte order mark does not hide the cluster id of another cluster's log dir" {
@@ -118,10 +140,10 @@ append() {
     utf16 <<<"$PLAN" >"$W/plan"
     utf16 <<<log.retention.ms=5 >"$W/lines"
     refused "$EINVAL" copy "$M/admin/reassign_partitions" <"$W/plan"
-    reason 'the text is UTF-16LE'
+    reason 'the text is not UTF-8, but UTF-16'
     for write in copy append; do
         refused "$EINVAL" "$write" "$M/config/brokers/1" <"$W/lines"
-        reason 'the text is UTF-16LE'
+        reason 'the text is not UTF-8, but UTF-16'
     done
     refused "$EINVAL" put "$M/config/brokers/1" $'my.plugin.a=1\rmy.plugin.b=2\r'
     reason 'a line ends with CR alone'

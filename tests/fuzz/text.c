@@ -1,5 +1,4 @@
 /* Text as people save it: the decoder, and what reads its result: config providers, ignore files, written values. */
-#include <stdio.h>
 #include "controller/check/report.h"
 #include "controller/health/ignore.h"
 #include "controller/namespace/topic_documents.h"
@@ -29,7 +28,9 @@ static void ignore_file(const char *text)
     check_report_add(r, "a", "/b", "", "");
     check_report_add(r, "a", "/c #d", "", "");
     guint n = r->findings->len;
-    FUZZ_CHECK(report_accept(r, text, &why) == 0 || why);
+    g_autoptr(GHashTable) keys = report_keys(r);
+    FUZZ_CHECK(ignore_mark_findings(text, keys, &why) || why);
+    report_accept(r, keys);
     FUZZ_CHECK(r->findings->len + r->accepted == n);
     check_report_free(r);
     mirror_free(tree);
@@ -37,15 +38,11 @@ static void ignore_file(const char *text)
 
 static void health_patterns(const char *text)
 {
-    g_autofree char *why = NULL, *why_blanked = NULL, *blanked = g_strdup(text);
+    g_autofree char *why = NULL;
     g_autoptr(IgnoreList) patterns = ignore_parse(text, &why);
     FUZZ_CHECK(patterns || why);
     if (patterns)
         ignore_find(patterns, "group-stopped", "batch");
-    ignore_blank_lines(blanked);
-    g_autoptr(IgnoreList) left = ignore_parse(blanked, &why_blanked);
-    FUZZ_CHECK(patterns ? left && !ignore_find(left, "group-stopped", "batch").is_unlimited
-                        : g_strcmp0(why, why_blanked) == 0);
 }
 
 /* The table encodes spaces and slashes, so a subject has none. */
@@ -87,9 +84,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *input, size_t size)
         return 0;
     written(input, size);
     g_free(topics_why_malformed((const char *)input, size));
-    FILE *in = fmemopen((void *)input, size, "r");
-    int rc = input_text(in, INPUT_MAX_SETTINGS, &text, &why);
-    fclose(in);
+    int rc = input_decode((const char *)input, size, size % 2 ? INPUT_TEXT : INPUT_PROPERTIES, &text, &why);
     FUZZ_CHECK(rc == 0 ? g_utf8_validate(text, -1, NULL) && !strchr(text, '\r') : why != NULL);
     if (rc == 0) {
         providers(text);

@@ -62,7 +62,7 @@ static int read_jaas(struct login *l, const char *file, const struct jaas *jaas,
 int login_new(const char *file, struct login **ret, char **ret_why)
 {
     g_autofree char *text = NULL;
-    int rc = input_read_text(file, INPUT_MAX_SETTINGS, &text, ret_why);
+    int rc = input_read_text(file, INPUT_TEXT, INPUT_MAX_SETTINGS, &text, ret_why);
     if (rc < 0)
         return rc;
     struct login *l = g_new0(struct login, 1);

@@ -10,30 +10,30 @@
 
 static void wide_text_agrees_with_iconv(void **state)
 {
-    static const char *const encodings[] = {"UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"};
-    /* These make the edges of the surrogates and of Unicode likely. */
-    static const guchar bytes[] = {0, 0, 0, 0, 0x10, 0x11, 'a', 0xD7, 0xD8, 0xDB, 0xDC, 0xDF, 0xE0, 0xFE, 0xFF};
+    static const char *const encodings[] = {"UTF-16LE", "UTF-16BE"};
+    static const char *const marks[] = {"\xFF\xFE", "\xFE\xFF"};
+    /* These make the edges of the surrogates likely. */
+    static const guchar bytes[] = {0, 0x10, 'a', 0xD7, 0xD8, 0xDB, 0xDC, 0xDF, 0xE0, 0xFE, 0xFF};
     g_autoptr(GRand) rand = g_rand_new_with_seed(1);
     int valid = 0, invalid = 0;
     for (int round = 0; round < 40000; round++) {
-        const char *encoding = encodings[round % G_N_ELEMENTS(encodings)];
         char text[10];
-        size_t len = (size_t)g_rand_int_range(rand, 0, sizeof text + 1), used;
-        for (size_t i = 0; i < len; i++)
+        size_t len = (size_t)g_rand_int_range(rand, 2, sizeof text + 1);
+        memcpy(text, marks[round % 2], 2);
+        for (size_t i = 2; i < len; i++)
             text[i] = (char)bytes[g_rand_int_range(rand, 0, sizeof bytes)];
-        gsize expected_used, expected_len;
+        gsize expected_len = 0;
         g_autofree char *expected =
-                g_convert(text, (gssize)len, "UTF-8", encoding, &expected_used, &expected_len, NULL);
-        g_autoptr(GString) utf8 = g_string_new(NULL);
-        assert_int_equal(encoding_append_wide(utf8, encoding, text, len, &used), expected != NULL);
-        if (!expected) {
+                g_convert(text + 2, (gssize)len - 2, "UTF-8", encodings[round % 2], NULL, &expected_len, NULL);
+        g_autofree char *utf8 = encoding_from_utf16(text, len);
+        if (expected && strlen(expected) == expected_len) {
+            valid++;
+            assert_non_null(utf8);
+            assert_string_equal(utf8, expected);
+        } else {
             invalid++;
-            continue;
+            assert_null(utf8);
         }
-        valid++;
-        assert_int_equal(used, expected_used);
-        assert_int_equal(utf8->len, expected_len);
-        assert_memory_equal(utf8->str, expected, expected_len);
     }
     assert_true(valid > 1000 && invalid > 1000);
 }

@@ -363,14 +363,14 @@ static void test_findings_of_an_absent_broker_begin_with_waiting(void **state)
 
 static void test_accepted(void **state)
 {
-    g_autofree char *text = check_tree("quota-text", false), *why = NULL;
+    g_autofree char *text = check_tree("quota-text", false);
     struct check_report *r = check_text(text, NULL);
-    assert_int_equal(report_accept(r, "# a comment\n\nquota-text /config/users/other\n", &why), 0);
+    g_autoptr(GHashTable) keys = report_keys(r);
+    report_accept(r, keys);
     assert_int_equal(report_count(r, 1U << CHECK_ERROR), 1);
-    assert_int_equal(report_accept(r, "quota-text /config/users/anna", &why), 0);
+    assert_false(g_hash_table_insert(keys, g_strdup("quota-text /config/users/anna"), GINT_TO_POINTER(true)));
+    report_accept(r, keys);
     assert_int_equal(report_count(r, 1U << CHECK_ERROR), 0);
-    assert_int_equal(report_accept(r, "quota-text\n", &why), -EINVAL);
-    assert_string_equal(why, "line 1: expected RULE PATH");
     g_autofree char *said = report_text(r, false);
     assert_non_null(strstr(said, "\nnothing found (and 1 accepted) in "));
     check_report_free(r);

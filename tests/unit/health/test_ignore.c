@@ -83,11 +83,31 @@ static void test_a_suggested_line_ignores_only_its_subject(void **state)
     }
 }
 
-static void test_blanking_keeps_the_lines_of_check(void **state)
+static void test_lines_of_check_mark_their_findings(void **state)
 {
-    char text[] = "* 1\nrule /a b\ntypo x\n* -";
-    ignore_blank_lines(text);
-    assert_string_equal(text, "   \nrule /a b\ntypo x\n   ");
+    static const char *const keys[] = {"r /a", "r /a b", "r /a #b"};
+    static const struct {
+        const char *text, *marked, *why;
+        bool is_wrong;
+    } cases[] = {
+            {"# r /a\n\n* 1\ngroup-stopped g 5\n", "---", "", false},
+            {"r \t /a\t# agreed\nr /a b\r\n", "xx-", "", false},
+            {"r /a #b", "--x", "", false},
+            {"r /a\nother /a\n", "x--", "line 2 matches no finding", false},
+            {"* /a\nr /*\nr /b", "---", "line 1 and 2 more match no finding", false},
+            {"r /a\nr\n", "x--", "line 2: expected RULE PATH", true},
+            {"r a\n", "---", "line 1: expected RULE PATH", true},
+    };
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        g_autoptr(GHashTable) findings = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+        g_autofree char *why = NULL;
+        for (size_t k = 0; k < G_N_ELEMENTS(keys); k++)
+            g_hash_table_insert(findings, g_strdup(keys[k]), GINT_TO_POINTER(false));
+        assert_int_equal(ignore_mark_findings(cases[i].text, findings, &why), !cases[i].is_wrong);
+        assert_string_equal(why ? why : "", cases[i].why);
+        for (size_t k = 0; k < G_N_ELEMENTS(keys); k++)
+            assert_int_equal(g_hash_table_lookup(findings, keys[k]) != NULL, cases[i].marked[k] == 'x');
+    }
 }
 
 static enum verdict verdict_with(const char *text)
@@ -120,7 +140,7 @@ int main(void)
             cmocka_unit_test(test_an_unknown_rule_only_warns),
             cmocka_unit_test(test_a_quoted_subject_warns),
             cmocka_unit_test(test_a_suggested_line_ignores_only_its_subject),
-            cmocka_unit_test(test_blanking_keeps_the_lines_of_check),
+            cmocka_unit_test(test_lines_of_check_mark_their_findings),
             cmocka_unit_test(test_the_worst_row_that_is_not_ignored_decides),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
