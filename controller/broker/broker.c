@@ -303,10 +303,3 @@ void broker_each_replica(const struct broker *b, bool (*visit)(void *arg, const 
             return;
     }
 }
-
-bool broker_idle(const struct broker *b)
-{
-    return b->loaded && !b->work && b->requests.length == 0 && b->set_aside.length == 0 && b->moves.length == 0 &&
-           b->isr.leaders[UPKEEP_QUEUED].length == 0 && b->isr.leaders[UPKEEP_PROPOSED].length == 0 &&
-           b->notifications.refused.length == 0 && b->n_out_of_sync == 0;
-}

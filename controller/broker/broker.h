@@ -172,5 +172,3 @@ bool broker_replica(const struct broker *b, const char *topic, int32_t partition
 /* Stops when `visit` returns false. */
 void broker_each_replica(const struct broker *b, bool (*visit)(void *arg, const struct replica_view *view), void *arg);
 const struct metadata_cache *broker_metadata(const struct broker *b);
-/* Nothing queued, in work or to be sent (a simulation's end). */
-bool broker_idle(const struct broker *b);

@@ -279,8 +279,8 @@ static bool answer_from_shared(struct state_file *f, const struct place *at, str
     return true;
 }
 
-/* False: it would have had to block. */
-static bool answer(struct state *s, struct state_question *question, struct state_thread *thread, bool may_block)
+/* Without a thread, it answers only if that cannot block, and returns whether it has. */
+static bool answer(struct state *s, struct state_question *question, struct state_thread *thread)
 {
     WORK_FOR(question->requester.exists ? question->requester : *requester_current());
     struct query query;
@@ -290,23 +290,17 @@ static bool answer(struct state *s, struct state_question *question, struct stat
     struct place at = find_place(&file);
     g_autoptr(GArray) entries = g_array_new(FALSE, FALSE, sizeof(struct state_entry));
     bool answered = !thread && (answer_from_shared(&file, &at, question) || answer_from_table(&file, &at, question));
-    if (!answered && may_block) {
+    if (thread) {
         if (at.exists)
             run(&file, &at, entries);
         else
             query_fail(&query, ENOENT, "it has just gone");
-        if (thread) /* before the reply, which brings the next question */
-            atomic_fetch_sub(&thread->questions, 1);
+        atomic_fetch_sub(&thread->questions, 1); /* before the reply, which brings the next question */
         reply(&file, &at, entries, question);
     }
     state_file_clear(&file);
     g_strfreev(at.names);
-    return answered || may_block;
-}
-
-void state_answer_now(struct state *s, struct state_question *question)
-{
-    answer(s, question, NULL, true);
+    return answered;
 }
 
 void state_note_read(struct state *s, const char *path)
@@ -331,12 +325,12 @@ static void answer_all(void *thread, GPtrArray *questions)
 {
     struct state_thread *t = thread;
     for (guint k = 0; k < questions->len; k++)
-        answer(t->state, questions->pdata[k], t, true);
+        answer(t->state, questions->pdata[k], t);
 }
 
 void state_ask(struct state *s, struct state_question *question)
 {
-    if (answer(s, question, NULL, false))
+    if (answer(s, question, NULL))
         return;
     struct state_thread *idlest = s->threads;
     for (struct state_thread *t = s->threads; t < s->threads + STATE_THREADS; t++)

@@ -27,8 +27,6 @@ void state_ready(struct state *s);
 void state_ask(struct state *s, struct state_question *question);
 /* As `was_read` of struct policy. */
 void state_note_read(struct state *s, const char *path);
-/* As state_ask(), on the caller's thread, which may have to wait for brokers. */
-void state_answer_now(struct state *s, struct state_question *question);
 
 /* As `write_was_lost` of struct policy. */
 void state_note_lost_write(struct state *s, const char *path, const char *why);

@@ -12,11 +12,6 @@ int store_start(struct store *s)
     return s->ops->start(s);
 }
 
-size_t store_step(struct store *s)
-{
-    return s->ops->step(s);
-}
-
 void store_submit(struct store *s, struct txn *txn)
 {
     s->ops->submit(s, txn);

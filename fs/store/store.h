@@ -52,12 +52,8 @@ struct store_config {
 
 /* Walks everything once. Before store_start(). 0, or -errno with one clear line in `*ret_why` (to be freed). */
 int store_load(struct store *s, node_visitor *visit, void *arg, char **ret_why);
-/* Starts the store thread; 0 or -errno. Without it (unit tests, simulation) store_step() does the work of the moment
- * inline. */
+/* Starts the store thread; 0 or -errno. Without it, as in a simulation, the caller runs the store's `step`. */
 int store_start(struct store *s);
-/* Processes all that is queued, and what the callbacks add meanwhile, on the caller's thread; returns the number of
- * transactions. Not after store_start(). */
-size_t store_step(struct store *s);
 
 /* Makes the embedded store give the sequential znodes of `prefix`, a static path, numbers above this one. It keeps one
  * prefix. Call it before store_start() or from the feed. */
@@ -124,7 +120,7 @@ void store_close(struct store *s);
 struct store_ops {
     int (*load)(struct store *s, node_visitor *visit, void *arg, char **ret_why);
     int (*start)(struct store *s);
-    size_t (*step)(struct store *s);
+    size_t (*step)(struct store *s); /* It does all queued work, and returns the number of transactions. */
     void (*submit)(struct store *s, struct txn *txn);
     void (*usage)(struct store *s, struct store_usage *ret);
     bool (*in_reach)(struct store *s); /* NULL: it is not remote */

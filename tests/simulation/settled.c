@@ -1,4 +1,5 @@
 /* What must hold when everything is healed and nothing is left to happen. */
+#include "tests/fixture/broker_idle.h"
 #include "tests/simulation/sim.h"
 #include "controller/kafka/znodes.h"
 #include "tests/simulation/inspect.h"

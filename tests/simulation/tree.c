@@ -2,6 +2,7 @@
 #include "tests/simulation/sim.h"
 
 #include <string.h>
+#include "tests/fixture/store_step.h"
 
 static int64_t store_now_ms(void *ctx)
 {

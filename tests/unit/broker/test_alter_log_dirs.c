@@ -1,5 +1,6 @@
 /* The broker core: a replica's log that moves to another log dir. */
 #include "tests/unit/broker/broker_fixture.h"
+#include "tests/fixture/broker_idle.h"
 
 static enum kafka_error move(struct fixture *f, int32_t partition, const char *dir)
 {

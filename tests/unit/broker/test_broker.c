@@ -1,5 +1,6 @@
 /* The broker core: fencing, LeaderAndIsr, StopReplica, UpdateMetadata. */
 #include "tests/unit/broker/broker_fixture.h"
+#include "tests/fixture/broker_idle.h"
 
 /* ---- fencing ---- */
 

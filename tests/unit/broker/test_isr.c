@@ -1,5 +1,6 @@
 /* The broker core: in-sync sets. */
 #include "tests/unit/broker/broker_fixture.h"
+#include "tests/fixture/broker_idle.h"
 
 /* ---- in-sync sets ---- */
 

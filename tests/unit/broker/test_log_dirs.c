@@ -1,5 +1,6 @@
 /* The broker core: which log dir a replica lives in, and log dirs that fail. */
 #include "tests/unit/broker/broker_fixture.h"
+#include "tests/fixture/broker_idle.h"
 
 /* ---- log dirs ---- */
 

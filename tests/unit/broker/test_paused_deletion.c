@@ -1,5 +1,6 @@
 /* A broker whose deletions are paused: what it sets aside, and what it checks when it goes on. */
 #include "tests/unit/broker/broker_fixture.h"
+#include "tests/fixture/broker_idle.h"
 
 static void ask_to_delete(struct fixture *f, const char *topic)
 {

@@ -4,6 +4,7 @@
 #include <string.h>
 #include "controller/kafka/znodes.h"
 #include "fs/store/local/local.h"
+#include "tests/fixture/store_step.h"
 
 /* ---- a broker ---- */
 
@@ -45,8 +46,8 @@ static void start(struct world *w, struct scripted_broker *b)
     b->running = true;
     set_aside_strays(w, b);
     b->session = store_session_open(w->tree.store);
-    struct broker_endpoint endpoint = {(char *)(uintptr_t) "PLAINTEXT", (char *)(uintptr_t) "localhost",
-            (char *)(uintptr_t) "PLAINTEXT", 9090 + b->id};
+    struct broker_endpoint endpoint = {(char *)(uintptr_t)"PLAINTEXT", (char *)(uintptr_t)"localhost",
+            (char *)(uintptr_t)"PLAINTEXT", 9090 + b->id};
     struct broker_registration registration = {.endpoints = &endpoint, .n_endpoints = 1, .jmx_port = -1, .version = 5};
     g_autofree char *path = g_strdup_printf("/brokers/ids/%d", b->id);
     struct txn *txn = txn_new(TXN_INTERNAL);

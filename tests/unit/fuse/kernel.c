@@ -4,6 +4,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
+#include "tests/fixture/store_step.h"
 #include "tests/unit/fuse/kernel.h"
 
 #include <errno.h>

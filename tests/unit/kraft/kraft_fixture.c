@@ -1,6 +1,7 @@
 #include "tests/unit/kraft/kraft_fixture.h"
 
 #include <string.h>
+#include "tests/fixture/store_step.h"
 
 static int64_t now_ms(void *ctx)
 {

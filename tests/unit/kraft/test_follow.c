@@ -5,6 +5,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include "tests/fixture/store_step.h"
 
 #define ADD(w, type, ...) log_writer_add(w, &type##_message, &(struct type){__VA_ARGS__})
 

@@ -6,6 +6,7 @@
 #include <unistd.h>
 #include "controller/client/client.h"
 #include "controller/wire/messages.h"
+#include "tests/fixture/store_step.h"
 
 static struct client_question *question; /* the open one */
 static char *asked_host;

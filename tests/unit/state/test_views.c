@@ -17,7 +17,7 @@ static uint64_t epoch;
 static struct journal *errors;
 static GPtrArray *rules, *documents;
 static int requests;
-static int64_t ahead_s;
+static _Atomic int64_t ahead_s;
 
 void __wrap_g_usleep(gulong microseconds);
 void __wrap_g_usleep(gulong microseconds)
@@ -25,12 +25,13 @@ void __wrap_g_usleep(gulong microseconds)
     ahead_s++;
 }
 
-/* Only the test's own thread sees the clock move. */
-static _Thread_local bool is_test_thread;
+/* The client's thread does not see the clock move, so none of its requests times out. */
 gint64 __wrap_g_get_monotonic_time(void);
 gint64 __wrap_g_get_monotonic_time(void)
 {
-    return is_test_thread ? ahead_s * G_TIME_SPAN_SECOND : 0;
+    char thread[16];
+    pthread_getname_np(pthread_self(), thread, sizeof thread);
+    return strcmp(thread, "client") == 0 ? 0 : ahead_s * G_TIME_SPAN_SECOND;
 }
 
 static char *request_name(const struct client_question *q)
@@ -109,12 +110,10 @@ static void expect(enum state_query query, bool for_size, const char *name, cons
 {
     g_autofree char *path = g_strconcat("/.state/", name, NULL);
     g_auto(GStrv) parts = g_strsplit(expected, g_str_has_prefix(expected, "no: ") ? "\n" : ": ", 2);
-    struct state_asked asked = {
-            .question = {
-                    .query = query, .path = path, .epoch = epoch, .for_size = for_size, .answer = state_note_answer}};
+    struct state_asked asked = {.question = {.query = query, .path = path, .epoch = epoch, .for_size = for_size}};
     uint64_t position = journal_end(errors);
     char logged[2048] = "";
-    state_answer_now(files, &asked.question);
+    state_await(files, &asked);
     g_autofree char *answered = g_strdelimit(asked.text, "\n", '|');
     journal_read(errors, &position, logged, sizeof logged - 1);
     if (g_strcmp0(answered, *expected ? parts[0] : "") != 0 || (*expected && parts[1] && !strstr(logged, parts[1])))
@@ -213,7 +212,6 @@ int main(int argc, char **argv)
     g_autofree char *text = NULL;
     if (argc != 2 || !g_file_get_contents(argv[1], &text, NULL, NULL))
         return EXIT_FAILURE;
-    is_test_thread = true;
     sections = g_strsplit(text, "\n## ", -1);
     guint n = g_strv_length(sections) - 1;
     g_autofree struct CMUnitTest *tests = g_new0(struct CMUnitTest, n);

@@ -5,6 +5,7 @@
 #include "fs/store/zookeeper/zookeeper.h"
 #include "tests/fixture/memory_store.h"
 #include "tests/fixture/plain_store.h"
+#include "tests/fixture/store_step.h"
 
 static int64_t now_ms(void *ctx)
 {

@@ -6,6 +6,7 @@
 #include <string.h>
 #include "fs/tree/path.h"
 #include "tests/fixture/skip.h"
+#include "tests/fixture/store_step.h"
 
 static struct fixture f;
 static char *dir;

@@ -17,6 +17,7 @@
 #include <sys/uio.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#include "tests/fixture/store_step.h"
 
 static int calls;      /* made so far */
 static int at;         /* the one to be hit; 0: none */

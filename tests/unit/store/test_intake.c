@@ -8,6 +8,7 @@
 #include <time.h>
 #include <unistd.h>
 #include "tests/fixture/memory_store.h"
+#include "tests/fixture/store_step.h"
 #include "tests/unit/store/store_fixture.h"
 
 #define NEVER_US INT64_C(60000000)

@@ -4,6 +4,7 @@
  *
  * OPERATIONS (100,000) for each kind, SEED. */
 #include "fs/store/tree_text.h"
+#include "tests/fixture/store_step.h"
 #include "tests/unit/store/store_fixture.h"
 
 #include <stdio.h>

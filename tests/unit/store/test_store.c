@@ -7,6 +7,7 @@
 #include <unistd.h>
 #include "fs/store/local/apply.h"
 #include "tests/fixture/memory_store.h"
+#include "tests/fixture/store_step.h"
 
 /* ---- memory that counts commits, and fails on demand ---- */
 

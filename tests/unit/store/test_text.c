@@ -9,6 +9,7 @@
 #include <unistd.h>
 #include <lmdb.h>
 #include "fs/store/tree_text.h"
+#include "tests/fixture/store_step.h"
 
 struct text {
     char *text;

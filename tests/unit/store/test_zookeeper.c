@@ -6,6 +6,7 @@
 #include <string.h>
 #include "fs/store/zookeeper/zookeeper.h"
 #include "tests/fixture/seed.h"
+#include "tests/fixture/store_step.h"
 #include "tests/fixture/virtual_clock.h"
 
 #define TIMEOUT_MS 300

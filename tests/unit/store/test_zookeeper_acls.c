@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <string.h>
 #include "fs/store/zookeeper/zookeeper.h"
+#include "tests/fixture/store_step.h"
 #include "tests/fixture/virtual_clock.h"
 
 /* The audit's pace follows from the timeout that the client asks for. */

@@ -5,6 +5,7 @@
 #include "fs/store/zookeeper/zookeeper.h"
 #include "tests/fixture/addresses.h"
 #include "tests/fixture/ensemble.h"
+#include "tests/fixture/store_step.h"
 #include "tests/fixture/virtual_clock.h"
 
 static const char *const marks[] = {"/first", "/second"};
