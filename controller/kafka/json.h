@@ -30,7 +30,8 @@ void json_append_ids(GString *out, const struct broker_ids *ids); /* [1,2,3]; NU
 void json_append_int(GString *out, int64_t value);
 struct bytes *json_take(GString *out); /* frees the string */
 
-/* ---- scanning the compact form of a few hot values without building a tree; anything else is left to cJSON ---- */
+/* These scan the compact form of a topic or a partition state without building a tree, and leave any other text to
+ * json_parse(). Without them a failover takes twice as long, and misses its goal (tests/bench/run failover). */
 struct json_scan {
     const char *p; /* text that ends with NUL */
 };
