@@ -1,6 +1,5 @@
 /*
- * Generates docs/reference/check-rules.md from the compiled rule tables, and fails if the file differs. With --write it
- * updates the file instead.
+ * Checks that docs/reference/check-rules.md has one line for each compiled rule, with the right levels, and no other.
  *
  * The tables are static, so the linker routes look_at() through this file, which records every table that a check uses.
  */
@@ -17,31 +16,6 @@
 #include "tests/unit/check/check_tree.h"
 
 #define PAGE "docs/reference/check-rules.md"
-#define REGENERATE "ninja -C build tests/unit/test_rules_page && build/tests/unit/test_rules_page --write"
-
-static const char introduction[] =
-        "# The rules of `--check`\n"
-        "\n"
-        "<!-- Generated from controller/check. Do not edit; run: " REGENERATE " -->\n"
-        "\n"
-        "The tables give each rule's [level](check.md#reading-the-report), and the beginning of its message. A finding "
-        "adds the values,\n"
-        "the consequence and the repair. One more error, `store-damaged`, concerns the store of a cluster directory.\n";
-
-static const char several_sources[] =
-        "\n"
-        "## Rules that apply to `kafka://` or KRaft\n"
-        "\n"
-        "The level depends on [the source](check.md#sources). A dash means that the rule does not apply there.\n"
-        "\n"
-        "| rule | znodes | `kafka://` in ZooKeeper mode | KRaft | finds |\n"
-        "|---|---|---|---|---|\n";
-
-static const char znodes_only[] = "\n"
-                                  "## Rules that apply only to znodes\n"
-                                  "\n"
-                                  "| rule | level | finds |\n"
-                                  "|---|---|---|\n";
 
 /* ---- collecting the rules ---- */
 
@@ -98,11 +72,6 @@ static void check_with_broker(void)
     broker_config_free(broker.config);
 }
 
-static gint compare_rules(gconstpointer a, gconstpointer b)
-{
-    return strcmp((*(const struct rule *const *)a)->name, (*(const struct rule *const *)b)->name);
-}
-
 static int collect_rules(void **state)
 {
     g_autoptr(GPtrArray) names = check_tree_rules();
@@ -115,7 +84,6 @@ static int collect_rules(void **state)
     g_autofree char *sound = check_tree(NULL, false); /* A marker without another fault reaches one more table. */
     g_autofree char *marked = g_strconcat(sound, "/admin/delete_topics/good\n", NULL);
     check_dump(marked, NULL);
-    g_ptr_array_sort(rules, compare_rules);
     return 0;
 }
 
@@ -127,53 +95,44 @@ static int free_rules(void **state)
 
 /* ---- the page ---- */
 
-/* A message has its consequence after a semicolon. Escapes Markdown, and writes `{key}` as KEY. */
-static void append_condition(GString *out, const char *message)
+/* Appends the levels in a set of bits. Rules can share a name, and differ in their level. */
+static void append_levels(GString *out, unsigned levels)
 {
-    bool placeholder = false;
-    for (const char *c = message; *c && *c != ';'; c++) {
-        if (strchr("<|*", *c))
-            g_string_append_c(out, '\\');
-        if (*c == '{' || *c == '}')
-            placeholder = *c == '{';
-        else
-            g_string_append_c(out, placeholder ? g_ascii_toupper(*c) : *c);
+    const char *separator = "";
+    for (unsigned level = 0; levels >> level; level++)
+        if (levels & 1u << level) {
+            g_string_append_printf(out, "%s%s", separator, check_level_names[level]);
+            separator = " or ";
+        }
+    if (!levels)
+        g_string_append_c(out, '-');
+}
+
+/* Returns how the line of this rule begins, from the newline before it up to its description. */
+static char *start_of_line(const char *name)
+{
+    unsigned znodes = 0, admin_api = 0, kraft = 0;
+    for (guint i = 0; i < rules->len; i++) {
+        const struct rule *r = rules->pdata[i];
+        if (strcmp(r->name, name) != 0)
+            continue;
+        znodes |= r->words ? 1u << r->level : 0;
+        admin_api |= r->words && r->admin_api ? 1u << r->level : 0;
+        kraft |= r->kraft.words ? 1u << r->kraft.level : 0;
     }
-}
-
-static const char *level_if(bool applies, enum check_level level)
-{
-    return applies ? check_level_names[level] : "-";
-}
-
-static bool needs_znodes(const struct rule *r)
-{
-    return r->words && !r->admin_api && !r->kraft.words;
-}
-
-static void append_rule(GString *out, const struct rule *r)
-{
-    g_string_append_printf(out, "| `%s` | %s | ", r->name, level_if(r->words, r->level));
-    if (!needs_znodes(r))
-        g_string_append_printf(out, "%s | %s | ", level_if(r->words && r->admin_api, r->level),
-                level_if(r->kraft.words, r->kraft.level));
-    append_condition(out, r->words ? r->words : r->kraft.words);
-    g_string_append(out, " |\n");
-}
-
-static void append_table(GString *out, const char *header, bool of_znodes)
-{
-    g_string_append(out, header);
-    for (guint i = 0; i < rules->len; i++)
-        if (needs_znodes(rules->pdata[i]) == of_znodes)
-            append_rule(out, rules->pdata[i]);
-}
-
-static char *render_page(void)
-{
-    GString *out = g_string_new(introduction);
-    append_table(out, several_sources, false);
-    append_table(out, znodes_only, true);
+    GString *out = g_string_new(NULL);
+    if (!admin_api && !kraft) {
+        g_string_printf(out, "\n- `%s` (", name);
+        append_levels(out, znodes);
+        g_string_append(out, "): ");
+        return g_string_free(out, FALSE);
+    }
+    const unsigned columns[] = {znodes, admin_api, kraft};
+    g_string_printf(out, "\n| `%s` | ", name);
+    for (size_t i = 0; i < G_N_ELEMENTS(columns); i++) {
+        append_levels(out, columns[i]);
+        g_string_append(out, " | ");
+    }
     return g_string_free(out, FALSE);
 }
 
@@ -216,26 +175,37 @@ static void test_every_rule_is_collected(void **state)
     assert_int_equal(entries, rules->len);
 }
 
-static void test_page_is_current(void **state)
+static void test_every_rule_has_a_line(void **state)
 {
-    g_autofree char *expected = render_page(), *actual = read_file(SOURCE_ROOT, PAGE);
-    if (strcmp(expected, actual) != 0)
-        fail_msg(PAGE " differs from the rule tables. To regenerate it, run: " REGENERATE);
+    g_autofree char *page = read_file(SOURCE_ROOT, PAGE);
+    for (guint i = 0; i < rules->len; i++) {
+        g_autofree char *start = start_of_line(((const struct rule *)rules->pdata[i])->name);
+        if (!strstr(page, start))
+            fail_msg(PAGE " needs a line that begins with:%s", start);
+    }
 }
 
-static void write_page(void **state)
+static void test_no_line_is_stale_or_repeated(void **state)
 {
-    g_autofree char *page = render_page();
-    assert_true(g_file_set_contents(SOURCE_ROOT "/" PAGE, page, -1, NULL));
+    g_autofree char *page = read_file(SOURCE_ROOT, PAGE);
+    g_autoptr(GRegex) line = g_regex_new("^[-|] `([^`]+)`", G_REGEX_MULTILINE, 0, NULL);
+    g_autoptr(GHashTable) seen = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    g_autoptr(GMatchInfo) match = NULL;
+    for (g_regex_match(line, page, 0, &match); g_match_info_matches(match); g_match_info_next(match, NULL)) {
+        g_autofree char *name = g_match_info_fetch(match, 1);
+        if (!g_ptr_array_find_with_equal_func(rules, name, has_name, NULL))
+            fail_msg(PAGE " lists %s, which is not a rule", name);
+        if (!g_hash_table_add(seen, g_strdup(name)))
+            fail_msg(PAGE " lists %s twice", name);
+    }
 }
 
-int main(int argc, char **argv)
+int main(void)
 {
-    struct CMUnitTest tests[] = {
-            cmocka_unit_test(test_page_is_current),
+    const struct CMUnitTest tests[] = {
             cmocka_unit_test(test_every_rule_is_collected),
+            cmocka_unit_test(test_every_rule_has_a_line),
+            cmocka_unit_test(test_no_line_is_stale_or_repeated),
     };
-    if (argc > 1 && strcmp(argv[1], "--write") == 0)
-        tests[0] = (struct CMUnitTest)cmocka_unit_test(write_page);
     return cmocka_run_group_tests(tests, collect_rules, free_rules);
 }
