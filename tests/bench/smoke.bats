@@ -1,4 +1,4 @@
-# Every benchmark runs to its end at a tiny size, those on real Kafka only in the extended stage. No test here depends on a measured time.
+# Every benchmark runs to its end at a tiny size. No test here depends on a measured time.
 bats_require_minimum_version 1.5.0
 
 setup() {
@@ -19,10 +19,10 @@ skip_like() {
     fi
 }
 
-@test "every benchmark of tests/bench/run gives figures" {
+# give_figures GREP_OPTION...: runs the benchmarks whose names grep selects.
+give_figures() {
     local names
-    mapfile -t names < <(sed -n '/bench_bootstrap_real/d; s/^def bench_\(.*\)():$/\1/p' "$BATS_TEST_DIRNAME/run")
-    [ "${EXTENDED-}" != 1 ] || names=(bootstrap_real{,_writes,_waiting,_fresh,_far,_far_configs,_topics,_directory,_batches,_pacing})
+    mapfile -t names < <(sed -n 's/^def bench_\(.*\)():$/\1/p' "$BATS_TEST_DIRNAME/run" | grep "$@")
     run bench run --smoke "${names[@]}"
     # The many figures would hide the line of a benchmark that failed.
     grep -B 5 -A 5 FAILED <<<"$output" || echo "$output"
@@ -30,6 +30,14 @@ skip_like() {
     jq -e 'length > 0 and all(.median | type == "number")' "$RESULT"
     skip_like "$output"
     [ "$(grep -cE '^# [a-z_]+: [0-9]+ s$' <<<"$output")" = "${#names[@]}" ]
+}
+
+@test "every benchmark that needs no Kafka gives figures" {
+    give_figures -v ^bootstrap_real
+}
+
+@test "every benchmark on a real Kafka gives figures" {
+    give_figures ^bootstrap_real
 }
 
 @test "tests/bench/kafka compares every workload with a real Kafka, and bulk requests with the bare file work" {

@@ -1,4 +1,4 @@
-# The lag stage proves nothing if lag.c misses its threads, for example after one is renamed.
+# The part `lag` proves nothing if lag.c misses its threads, for example after one is renamed.
 load ../lib/mount
 
 @test "control: a deletion is delayed by the controller, the disk and the controller again" {

@@ -1,6 +1,6 @@
 /*
- * Preloaded by `tests/run lag`: the threads that still work after a command has returned wake up late, as on a busy
- * machine. A test that does not wait for their work then fails in most runs, not in a rare one.
+ * Preloaded by `tests/run release --only=lag`: the threads that still work after a command has returned wake up late,
+ * as on a busy machine. A test that does not wait for their work then fails in most runs, not in a rare one.
  */
 #include <dlfcn.h>
 #include <errno.h>

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The stages of tests/run that build kafkafs for other systems: the Debian package, the static file, another compiler,
+# The parts of tests/run that build kafkafs for other systems: the Debian package, the static file, another compiler,
 # another architecture, the oldest libraries, and other tools and kernels. Sourced by stages.bash.
 
 # The end-to-end tests that run with the static file, with it on an old kernel, and with the oldest libraries.
@@ -16,15 +16,17 @@ packaging_step() {
 start_packaging() {
     mkdir "$SCRATCH/static"
     (
-        # Optimized programs are slow to compile. --long builds them, and the fresh stage builds such a package.
+        # Optimized programs are slow to compile. --long builds them, and tests/fresh/run builds such a package.
         [ "$LONG" = 1 ] || export DEB_BUILD_OPTIONS='noopt noautodbgsym' DEB_CFLAGS_APPEND=-g0
         if selected package && [ "$EUID" = 0 ] && [ -z "$MOUNT_FAULTS" ]; then
             packaging_step package tests/package/run
         fi
         export OUTPUT=$SCRATCH/static
-        ! selected package extended || packaging_step static controller/program/package/static
-        ! selected arm64 extended || packaging_step cross controller/program/package/static "$OTHER_ARCH"
-        ! selected extended || packaging_step old-libraries tests/package/old-libraries
+        if selected package || will_run old-systems release; then
+            packaging_step static controller/program/package/static
+        fi
+        ! will_run cross release || packaging_step cross controller/program/package/static "$OTHER_ARCH"
+        ! will_run old-systems release || packaging_step old-libraries tests/package/old-libraries
     ) </dev/null >/dev/null 2>&1 &
     PACKAGING_PID=$!
     disown
@@ -56,17 +58,17 @@ stage_package() {
     static_suite "$file" empty-root
 }
 
-stage_clang() {
+clang_example() {
     built clang && can_mount example-clang 1 || return
     KAFKAFS=$ROOT/build-clang/kafkafs check example-clang mnt-example/run --more
 }
 
-stage_arm64() {
+cross_tests() {
     check cross packaging_passed cross || return
     CROSS_FILE=$(tail -n 1 "$LOGS/cross.out") e2e cross "$ROOT/build/kafkafs" "$ROOT/tests/package/cross.bats"
 }
 
-# A part of the extended stage: Debian 11's libraries and its fusermount, and every login with the static file.
+# Tests with Debian 11's libraries and its fusermount, and tries every login with the static file.
 old_system_tests() {
     local file
     if check old-libraries packaging_passed old-libraries; then
@@ -74,21 +76,27 @@ old_system_tests() {
     fi
     check static packaging_passed static || return
     file=$(tail -n 1 "$LOGS/static.out")
-    e2e extended-static "$file" "$ROOT/tests/package/static.bats"
+    e2e release-static "$file" "$ROOT/tests/package/static.bats"
     static_suite "$file" logins
 }
 
-stage_fresh() {
-    local release
-    for release in ${RELEASES:-bookworm trixie}; do
-        is_root "fresh-$release" 1 || continue
-        HANG_SECONDS=$((HANG_SECONDS * 4)) tap "fresh-$release" tests/fresh/run "$release" "$LOGS/fresh-$release"
+# Much of the work in a root uses only one core, such as installing packages, so two releases run at once.
+bare_roots() {
+    local release releases
+    read -ra releases <<<"${RELEASES:-bookworm trixie}"
+    is_root fresh ${#releases[@]} || return
+    JOBS=$((JOBS < 2 ? JOBS : 2)) taps fresh bare_root "${releases[@]}"
+    for release in "${releases[@]}"; do
         sed -nE "/^== (skipped|total)/,/^[0-9]+ passed/s/^/   $release: /p" "$LOGS/fresh-$release/tests.log"
     done
 }
+bare_root() {
+    HANG_SECONDS=$((HANG_SECONDS * 4)) limited tests/fresh/run "$1" "$LOGS/fresh-$1"
+}
 
-stage_elsewhere() {
+other_tools_and_kernels() {
     is_root elsewhere 1 || return
+    [ "$(uname -m)" = x86_64 ] || { skipped elsewhere "needs an x86-64 machine"; return; }
     HANG_SECONDS=$((HANG_SECONDS * 4)) tap elsewhere tests/elsewhere/run "$LOGS/elsewhere"
     (cd "$LOGS/elsewhere" && grep -sE '^(== Linux|[0-9]+ passed)' unstable.log linux-*.log | sed 's/\.log:/: /; s/^/   /')
 }

@@ -3,6 +3,8 @@ PASSED=0 FAILED=0 SKIPPED=0
 SKIPS=() FAILURES=()
 NOT_RUN= # the summary's note on stages that were left out
 HANG_SECONDS=1800
+ONLY= # the parts that --only names, separated by commas
+PART_NAMES=() # the parts of the stages so far, including those that --only has left out
 
 # limited COMMAND...: a program that hangs is ended, and fails. A shell function has to limit its own waits.
 limited() {
@@ -13,10 +15,9 @@ limited() {
     return $status
 }
 
-# count PASSED FAILED SKIPPED: adds to the totals and remembers the stage's own sums.
+# count PASSED FAILED SKIPPED: adds to the totals.
 count() {
     PASSED=$((PASSED + $1)) FAILED=$((FAILED + $2)) SKIPPED=$((SKIPPED + $3))
-    STAGE_PASSED=$((STAGE_PASSED + $1)) STAGE_FAILED=$((STAGE_FAILED + $2)) STAGE_SKIPPED=$((STAGE_SKIPPED + $3))
 }
 
 # failed NAME: counts one failed test.
@@ -45,14 +46,38 @@ skipped() {
     for ((n = 0; n < ${3:-1}; n++)); do SKIPS+=("$1: $2"); done
 }
 
+# with_sums LABEL COMMAND...: runs the command, and prints how many tests it has counted and how long it took.
+with_sums() {
+    local -r at_start=("$PASSED" "$FAILED" "$SKIPPED" "$SECONDS")
+    "${@:2}"
+    printf '   %s: %d passed, %d failed, %d skipped (%d s)\n' "$1" \
+        $((PASSED - at_start[0])) $((FAILED - at_start[1])) $((SKIPPED - at_start[2])) $((SECONDS - at_start[3]))
+}
+
 # stage NAME FUNCTION [ARG...]: runs a stage and prints its sums and its time.
 stage() {
-    local name=$1 STAGE=$1 started=$SECONDS
-    shift
-    STAGE_PASSED=0 STAGE_FAILED=0 STAGE_SKIPPED=0
-    echo "== $name"
-    "$@"
-    echo "   $name: $STAGE_PASSED passed, $STAGE_FAILED failed, $STAGE_SKIPPED skipped ($((SECONDS - started)) s)"
+    local STAGE=$1
+    echo "== $1"
+    with_sums "$@"
+}
+
+# wanted PART: succeeds unless --only leaves this part out.
+wanted() {
+    [[ -z $ONLY || ,$ONLY, == *,"$1",* ]]
+}
+
+# part NAME COMMAND...: runs a part of a long stage. Its line of sums begins with the arguments that repeat it.
+part() {
+    PART_NAMES+=("$1")
+    ! wanted "$1" || with_sums "$STAGE --only=$1" "${@:2}"
+}
+
+# A misspelt part would otherwise give a run that passes without testing anything.
+check_part_names() {
+    local name
+    for name in ${ONLY//,/ }; do
+        [[ " ${PART_NAMES[*]} " == *" $name "* ]] || failed "there is no part $name; these stages have: ${PART_NAMES[*]:-none}"
+    done
 }
 
 # count_tap FILE STATUS: adds a TAP log. A test that was planned and never reported is a failure, and so is a status

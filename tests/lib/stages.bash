@@ -1,24 +1,21 @@
 # The stages of tests/run; sourced by it. Each runs its tests and counts them (report.bash).
-DEFAULT_STAGES=(unit simulation e2e compat golden example style)
-# The first ones mostly wait for Kafka, which leaves CPU time for the background work of the last ones.
-REMAINING_STAGES=(live clusters java slow faults asan tsan fuzz package lint tidy)
-# The extended stage runs these, and each can also be named alone.
-EXTENDED_PARTS=(bench clang arm64)
-MANUAL_STAGES=(extended fresh elsewhere lag)
-QUICK_STAGES=(unit e2e compat style)
+DEFAULT_STAGES=(unit e2e style)
+# The first one mostly waits for Kafka, which leaves CPU time for the background work of the last ones.
+REMAINING_STAGES=(live slow faults sanitizers fuzz package lint)
 ALL_ADDS='tests/run all adds these stages, and installs Java and Maven for them:
-   slow                   the slowest tests of the stages above
-   live, clusters, java   real Kafka and ZooKeeper: four Kafka versions, logins, outages, the differential test
-   faults                 kill -9, failing system calls and disks, power cuts, corruption; planted mistakes
-   asan, tsan, fuzz       sanitizers and fuzzers
-   package                the Debian package and the static file
-   lint, tidy             linters, and static analysis with clang-tidy'
-# Which tests the stages unit, e2e, compat and style run: `fast`, `slow` or `any`.
+   live         real Kafka and ZooKeeper: four Kafka versions, logins, outages, the differential test
+   slow         the slowest tests of the stages above
+   faults       kill -9, failing system calls and disks, power cuts, corruption; planted mistakes
+   sanitizers   unit tests and stories, with checks for memory errors, undefined behaviour and data races
+   fuzz         fuzzers for the parsers and for FUSE requests
+   package      the Debian package and the static file
+   lint         linters, and static analysis with clang-tidy'
+# Which tests the stages unit, e2e and style run: `fast`, `slow` or `any`.
 DEFAULT_SPEED=any
 
 # These files start first, so that none of them runs alone at the end of its stage.
 SLOWEST_FILES=(pipeline bootstrap recovery cat ask big clone_offsets ensemble config_age stored_data repository_changes)
-# These end-to-end tests also run with sanitizers; those with the tag `slow` do so only in the extended stage.
+# These end-to-end tests also run with sanitizers; those with the tag `slow` do so only in the release stage.
 ASAN_E2E=(config_age staged staged_bootstrap groups_bootstrap addresses replication bootstrap confirm confirm_bootstrap kraft_outage ensemble remote undo drain access brokers create delete delete_waits disks files values writing state raw mount dump saved bare_topics status wait wait_limits)
 TSAN_E2E=(signals ask config_age staged_bootstrap groups_bootstrap max_moves addresses throttle confirm ensemble remote undo brokers events create delete writing bare_topics leftovers reasons wait wait_limits)
 ASAN_E2E+=(signals fields first_reads acl_effects spellings ask max_moves clone_offsets throttle_shared detours guard_tools leftovers reasons run topics_file repository_files repository_changes repository_base repository_deletions mounted hidden_faults)
@@ -41,6 +38,10 @@ selected() {
     done
     return 1
 }
+# will_run PART STAGE...: succeeds if this run includes that part of one of these stages.
+will_run() {
+    wanted "$1" && selected "${@:2}"
+}
 
 mounts_below() {
     awk -v below="${1:?}/" 'index($5, below) == 1 { print $5 }' /proc/self/mountinfo | tac
@@ -54,7 +55,7 @@ mount_memory() {
     setfattr -n user.probe "$MEMORY" 2>/dev/null || umount "$MEMORY"
 }
 # in_memory COMMAND...: its scratch files lie in MEMORY, where no sync waits. The other stages keep the disk
-# in use: asan repeats the unit tests and the main stories there.
+# in use: the address sanitizer repeats the unit tests and the main stories there.
 in_memory() {
     TMPDIR=$MEMORY "$@"
 }
@@ -89,13 +90,11 @@ lint_passed() {
     cat "$SCRATCH/$1.out"
     [ -e "$SCRATCH/$1-passed" ]
 }
-stage_tidy() {
-    bats_files tidy tests/tidy/*.bats
-    tap tidy lint_passed tidy
-}
 stage_lint() {
     bats_files lint tests/lint/*.bats
+    bats_files tidy tests/tidy/*.bats
     tap lint lint_passed lint
+    tap tidy lint_passed tidy
 }
 stage_style() {
     SPEED=$DEFAULT_SPEED in_memory bats_files style tests/style/*.bats
@@ -150,13 +149,11 @@ git_files() {
 
 # Many tests wait for the disk or a timer, so the builds of later stages use the idle CPU time meanwhile.
 build_ahead() {
-    local name kinds=()
-    for name in "${STAGES[@]}"; do
-        case $name in
-        asan | tsan | fuzz | clang) kinds+=("$name") ;;
-        extended) kinds+=(asan tsan clang) ;;
-        esac
-    done
+    local kinds=()
+    ! will_run clang release || kinds+=(clang)
+    ! will_run asan sanitizers release || kinds+=(asan)
+    ! will_run tsan sanitizers release || kinds+=(tsan)
+    ! selected fuzz || kinds+=(fuzz)
     [ ${#kinds[@]} != 0 ] || return 0
     # timeout passes the signal of finish() on to the compilers; a stage repeats a build that failed, and reports it
     timeout 0 nice -n 19 tests/lib/build "${kinds[@]}" >"$LOGS/build-ahead.log" 2>&1 </dev/null &
@@ -170,10 +167,12 @@ stage_build() {
     tests/lib/build plain </dev/null || { failed build; summary; exit 1; }
     count 1 0 0
     check rooms-linked tests/lib/rooms build
-    ! selected lint || start_lint lint
-    ! selected tidy || start_lint tidy --tidy
+    if selected lint; then
+        start_lint lint
+        start_lint tidy --tidy
+    fi
     build_ahead
-    ! selected package arm64 extended || start_packaging
+    ! selected package release || start_packaging
 }
 
 # ---- unit tests ------------------------------------------------------------------------------------------------------
@@ -182,6 +181,8 @@ stage_unit() {
     local options=()
     [ "$DEFAULT_SPEED" != fast ] || options=(--no-suite slow)
     plain_unit_tests "${options[@]}"
+    # The faults stage checks that these random schedules detect planted mistakes.
+    check simulation build/tests/simulation/sim --seeds "$(scaled 1000 1000000)"
 }
 # plain_unit_tests [MESON_TEST_OPTION...]
 plain_unit_tests() {
@@ -190,7 +191,7 @@ plain_unit_tests() {
 # unit_tests DIR [MESON_TEST_OPTION...]: Every function of a test program counts.
 unit_tests() {
     local dir=$1 log status=0
-    log=$LOGS/unit-${STAGE-}
+    log=$LOGS/unit-${STAGE-}${dir#build}
     shift
     rm -f "$dir/meson-logs/testlog.json"
     CMOCKA_MESSAGE_OUTPUT=tap meson test -C "$dir" --no-rebuild --num-processes "$JOBS" --timeout-multiplier 5 --print-errorlogs \
@@ -204,13 +205,6 @@ UNIT_TAP='.stdout // "", (select(.returncode != 0 and (.stdout // "" | test("(^|
     | "1..1\nnot ok 1 \(.name): \(.result), exit status \(.returncode)")'
 UNIT_STDERR='select(.returncode != 0 and .stderr) | "stderr of \(.name):",
     (.stderr | split("\n") | .[(map(test("Sanitizer|runtime error")) | index(true)) // -100:][:100][] | "    " + .)'
-
-# ---- the simulated cluster -------------------------------------------------------------------------------------------
-
-# random schedules; the faults stage checks that they see mistakes made on purpose
-stage_simulation() {
-    check simulation build/tests/simulation/sim --seeds "$(scaled 1000 1000000)"
-}
 
 # ---- end to end ------------------------------------------------------------------------------------------------------
 
@@ -268,14 +262,22 @@ stage_e2e() {
     # Files that are named may start JVMs. The others often wait for timers, so more of them run at once.
     if [ ${#FILES[@]} != 0 ]; then
         in_memory e2e plain "$ROOT/build/kafkafs" "${FILES[@]}"
-    else
-        SPEED=$DEFAULT_SPEED JOBS=$((JOBS * 2)) in_memory e2e plain "$ROOT/build/kafkafs" "$ROOT"/tests/e2e/*.bats
+        return
     fi
+    SPEED=$DEFAULT_SPEED stories plain
+    if can_mount golden $(($(tests/golden/replay --list build/kafkafs | wc -l) + 2)); then
+        in_memory tap golden tests/golden/replay build/kafkafs
+        in_memory tap way-out tests/golden/way_out build/kafkafs --seeds "$(scaled 40 2000)"
+    fi
+    ! can_mount example 1 || check readme-session tests/lib/readme-session
+}
+# stories LABEL: runs the end-to-end tests and the tests of stored data, in one queue.
+stories() {
+    JOBS=$((JOBS * 2)) in_memory e2e "$1" "$ROOT/build/kafkafs" "$ROOT"/tests/{e2e,compat}/*.bats
 }
 stage_slow() {
     plain_unit_tests --suite slow
-    SPEED=slow JOBS=$((JOBS * 2)) in_memory e2e slow "$ROOT/build/kafkafs" "$ROOT"/tests/e2e/*.bats
-    SPEED=slow JOBS=$((JOBS * 2)) in_memory e2e slow-compat "$ROOT/build/kafkafs" "$ROOT"/tests/compat/*.bats
+    SPEED=slow stories slow
     SPEED=slow in_memory bats_files slow-style tests/style/*.bats
 }
 
@@ -289,11 +291,10 @@ e2e_of() {
 }
 
 # The tests mostly sleep here, so more of them run at once. Some run as other users, who must be able to load the library.
-stage_lag() {
+lag_tests() {
     chmod o+x "$SCRATCH"
     install -m 644 build/tests/lag.so "$SCRATCH"
-    LD_PRELOAD=$SCRATCH/lag.so JOBS=$((JOBS * 3)) e2e lag "$ROOT/build/kafkafs" "$ROOT"/tests/{lag,e2e}/*.bats
-    LD_PRELOAD=$SCRATCH/lag.so JOBS=$((JOBS * 3)) e2e lag-compat "$ROOT/build/kafkafs" "$ROOT"/tests/compat/*.bats
+    LD_PRELOAD=$SCRATCH/lag.so JOBS=$((JOBS * 3)) e2e lag "$ROOT/build/kafkafs" "$ROOT"/tests/{lag,e2e,compat}/*.bats
 }
 
 # ---- the real ones ---------------------------------------------------------------------------------------------------
@@ -310,38 +311,44 @@ archive_classes() {
     done
     wait
 }
-# live_suites STAGE [SUITE...]: the named suites of tests/live, and those that belong to this stage.
+# live_suites [SUITE...]: the named suites of tests/live, and those that belong to this stage.
 # They mostly wait for Kafka, so two run at once.
 live_suites() {
     local suites
-    mapfile -t suites < <(tests/live/run --list --stage "$1" build/kafkafs)
-    suites=("${@:2}" "${suites[@]}")
+    mapfile -t suites < <(tests/live/run --list --stage "$STAGE" build/kafkafs)
+    suites=("$@" "${suites[@]}")
     # Only a running cluster tells which tests apply to it.
-    can_mount "$1, whole suites" ${#suites[@]} || return
+    can_mount "$STAGE, whole suites" ${#suites[@]} || return
     archive_classes
-    JOBS=$((JOBS < 2 ? JOBS : 2)) in_memory taps "$1" live_suite "${suites[@]}"
+    JOBS=$((JOBS < 2 ? JOBS : 2)) in_memory taps "$STAGE" live_suite "${suites[@]}"
 }
 live_suite() {
-    limited tests/live/run --suite "$1" --logs "$LOGS/suites" build/kafkafs
+    limited tests/live/run --suite "$1" --logs "$LOGS/suites/$STAGE" build/kafkafs
 }
-stage_live() {
-    live_suites live
-}
-stage_clusters() {
-    live_suites clusters
-}
-stage_java() {
+java_tests() {
     archive_classes
     tap lint-java tests/style/lint --java build
     # each file starts several JVMs
     SPEED=fast JOBS=$((JOBS < 2 ? JOBS : 2)) in_memory e2e java "$ROOT/build/kafkafs" "$ROOT"/tests/java/*.bats
-    campaigns faults-java ensemble_control_forged ensemble_control_twice ensemble
-    campaigns faults-kafka kafka_control kafka
+}
+# jvm_campaigns CAMPAIGN...: runs fault campaigns that start a real ZooKeeper or Kafka.
+jvm_campaigns() {
+    archive_classes
+    campaigns "$STAGE-faults" "$@"
+}
+stage_live() {
+    part suites live_suites
+    part java java_tests
+    part campaigns jvm_campaigns ensemble_control_forged ensemble_control_twice ensemble kafka_control kafka
 }
 
 # ---- sanitizers ------------------------------------------------------------------------------------------------------
 
-stage_asan() {
+stage_sanitizers() {
+    part asan asan_tests
+    part tsan tsan_tests
+}
+asan_tests() {
     built asan || return
     asan_unit_tests --no-suite slow_asan
     SPEED=fast e2e_of asan "$ROOT/build-asan/kafkafs" "${ASAN_E2E[@]}"
@@ -352,7 +359,7 @@ asan_unit_tests() {
     ASAN_OPTIONS=detect_stack_use_after_return=1 OPERATIONS=$(scaled 5000 100000) SEQUENCES=$(scaled 5 60) \
         FLIPS=$(scaled 50 300) unit_tests build-asan "$@"
 }
-stage_tsan() {
+tsan_tests() {
     built tsan || return
     # GLib's slices pass memory between threads under locks that the sanitizer cannot see
     G_SLICE=always-malloc in_memory unit_tests build-tsan --suite threads
@@ -361,30 +368,6 @@ stage_tsan() {
 # tsan_e2e LABEL
 tsan_e2e() {
     G_SLICE=always-malloc in_memory e2e_of "$1" "$ROOT/build-tsan/kafkafs" "${TSAN_E2E[@]}"
-}
-
-# ---- the example and the README --------------------------------------------------------------------------------------
-
-stage_example() {
-    can_mount example 1 || return
-    check readme-session tests/lib/readme-session
-}
-
-# ---- recordings, earlier releases, benchmarks ------------------------------------------------------------------------
-
-stage_golden() {
-    can_mount golden $(($(tests/golden/replay --list build/kafkafs | wc -l) + 2)) || return
-    in_memory tap golden tests/golden/replay build/kafkafs
-    in_memory tap way-out tests/golden/way_out build/kafkafs --seeds "$(scaled 40 2000)"
-}
-stage_compat() {
-    SPEED=$DEFAULT_SPEED JOBS=$((JOBS * 2)) in_memory e2e compat "$ROOT/build/kafkafs" "$ROOT"/tests/compat/*.bats
-}
-stage_bench() {
-    is_root bench "$(count_tests tests/bench/*.bats)" || return
-    # no time is judged, so the JVMs need not optimize
-    JVM_OPTIONS='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote' \
-        e2e "$STAGE" "$ROOT/build/kafkafs" "$ROOT"/tests/bench/*.bats
 }
 
 # ---- faults and fuzzing ----------------------------------------------------------------------------------------------
@@ -446,32 +429,53 @@ new_recordings() {
     local seeds
     mapfile -t seeds < <(seq $((SEED * 1000 + 1)) $((SEED * 1000 + 10)))
     can_mount recordings ${#seeds[@]} || return
+    archive_classes
     in_memory tap recordings tests/golden/record build/kafkafs "${seeds[@]}"
 }
-stage_extended() {
+benchmarks() {
+    is_root bench "$(count_tests tests/bench/*.bats)" || return
+    archive_classes
+    # no time is judged, so the JVMs need not optimize
+    JVM_OPTIONS='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote' \
+        e2e bench "$ROOT/build/kafkafs" "$ROOT"/tests/bench/*.bats
+}
+slow_java_tests() {
+    archive_classes
+    SPEED=slow JOBS=1 in_memory e2e release-java "$ROOT/build/kafkafs" "$ROOT"/tests/java/*.bats
+}
+slow_asan_tests() {
+    built asan || return
+    asan_unit_tests --suite slow_asan
+    check simulation-asan build-asan/tests/simulation/sim --twice --seeds "$(scaled 200 2000)"
+    SPEED=slow e2e_of release-asan "$ROOT/build-asan/kafkafs" "${ASAN_E2E[@]}"
+}
+slow_tsan_tests() {
+    built tsan || return
+    SPEED=slow tsan_e2e release-tsan
+}
+# Quick parts come first, so that a failure shows early. A part that needs a background build comes after parts that
+# leave CPU time for it. The recordings need an idle machine, so they come after the last of those builds.
+stage_release() {
     local -x EXTENDED=1
-    live_suites extended kafka-4.4 kafka-2.8 kafka-3.9 zk state-combined state-dedicated recipes
-    SPEED=slow JOBS=1 in_memory e2e extended-java "$ROOT/build/kafkafs" "$ROOT"/tests/java/*.bats
-    campaigns extended-faults kafka soak_control soak kafka_soak_control kafka_soak
-    new_recordings
-    in_memory check pipelines tests/lib/random_pipelines.py build/kafkafs --seeds 500
-    stage_bench
-    if built asan; then
-        asan_unit_tests --suite slow_asan
-        check simulation-asan build-asan/tests/simulation/sim --twice --seeds "$(scaled 200 2000)"
-        SPEED=slow e2e_of extended-asan "$ROOT/build-asan/kafkafs" "${ASAN_E2E[@]}"
-    fi
-    if built tsan; then
-        SPEED=slow tsan_e2e extended-tsan
-    fi
-    stage_clang
-    stage_arm64
-    old_system_tests
+    part clang clang_example
+    part pipelines in_memory check pipelines tests/lib/random_pipelines.py build/kafkafs --seeds 500
+    part java slow_java_tests
+    part bench benchmarks
+    part campaigns jvm_campaigns kafka soak_control soak kafka_soak_control kafka_soak
+    part tsan slow_tsan_tests
+    part asan slow_asan_tests
+    part lag lag_tests
+    part cross cross_tests
+    part old-systems old_system_tests
+    part recordings new_recordings
+    part elsewhere other_tools_and_kernels
+    part suites live_suites kafka-4.4 kafka-2.8 kafka-3.9 zk state-combined state-dedicated recipes
+    part fresh bare_roots
 }
 
 # ---- what the tests left behind --------------------------------------------------------------------------------------
 
-stage_leftovers() {
+check_leftovers() {
     check mounts-left no_mounts_left
     check processes-left processes_end
 }

@@ -274,7 +274,7 @@ def a_network_needs_the_metadata_version(c):
         find('kim=ALLOW kim=DENY', c.ask('acls kafka-cluster'))
 
 
-@suite('acl-networks', stage='extended')
+@suite('acl-networks', stage='release')
 def before_the_metadata_version_of_networks(run):
     c = run.cluster(Real, run.judge('4.4.0'), 'acl-networks')
     c.traits = {'real', 'kafka', 'kraft', 'kafka4'}
@@ -299,7 +299,7 @@ def a_login_is_warned_of_a_deny_for_all(site, topic, login, principal, warning):
         eventually(lambda: site.sh(f'cat mnt/.state/settled; test ! -d mnt/brokers/topics/{topic}'))
 
 
-@suite('acl-logins', stage='extended')
+@suite('acl-logins', stage='release')
 def with_kerberos_and_a_certificate(run):
     site = logins.Site(run)
     good = logins.good_logins(site)

@@ -118,6 +118,6 @@ def closed_controller(run):
     compare_clusters(run, 'authorization', {1: CLOSED, 2: OPEN})
 
 
-@suite('authorization-open', stage='extended')
+@suite('authorization-open', stage='release')
 def open_controller(run):
     compare_clusters(run, 'authorization-open', {1: OPEN, 2: CLOSED})

@@ -9,7 +9,7 @@ kraft     a kafka:// mount of a cluster in KRaft mode
 kafka4    the same with Kafka 4
 recent    any but Kafka 2
 broker9   replicas can be assigned to broker 9, which does not run
-primary   zk, clone or kafka4; in the extended stage, any. For stories that older Kafka versions would only repeat
+primary   zk, clone or kafka4; in the release stage, any. For stories that older Kafka versions would only repeat
 """
 import itertools
 import json

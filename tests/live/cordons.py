@@ -57,7 +57,7 @@ def rmdir_unregisters_it_when_it_is_fenced(c):
     equal(c.sh('ls .state/brokers').split(), ['1', '2'])
 
 
-@suite('cordons', stage='extended')
+@suite('cordons', stage='release')
 def cordons(run):
     c = run.cluster(Bootstrap, run.judge('4.4.0'), 'cordons')
     c.start('4.4.0')

@@ -92,7 +92,7 @@ def run_on(run, judge, version, warnings):
         run.test(f'{c.name}: {test.__name__.replace("_", " ")}', test, c)
 
 
-@suite('early-kraft', stage='extended')
+@suite('early-kraft', stage='release')
 def on_old_versions_and_on_one_that_validates(run):
     """3.0.0 ignores ValidateOnly for topics and partitions, and 3.2.0 for partitions."""
     judge = run.judge()

@@ -106,7 +106,7 @@ def control_a_stopped_application_is_found(c):
     eventually(lambda: find('^warning group-(behind|stopped) counter ', c.read('.state/tables/problems')))
 
 
-@suite('false-alarms', stage='extended')
+@suite('false-alarms', stage='release')
 def busy_cluster(run):
     c = run.cluster(Site, run.judge('4.4.0'), 'false-alarms')
     c.start(WITH_EXTRAS, (1, 2, 3), SETTINGS)

@@ -80,7 +80,7 @@ def a_walk_fails_in_time_if_the_broker_stays_silent(c):
     assert time.monotonic() - began < 3 * PATIENCE, 'each file has waited for a timeout of its own'
 
 
-@suite('first-reads', stage='extended')
+@suite('first-reads', stage='release')
 def with_an_authorizer(run):
     c = run.cluster(Real, run.judge('4.4.0'), 'first-reads')
     # A pause must not fence the only broker, because the next --run could not start then.

@@ -223,6 +223,6 @@ def recipes(run):
     run_on(run, Kraft, '4.4.0', readme, *selected)
 
 
-@suite('recipes-zk', stage='extended')
+@suite('recipes-zk', stage='release')
 def recipes_on_zookeeper(run):
     run_on(run, ZooKeeperMode, '3.9.1', *RECIPES)

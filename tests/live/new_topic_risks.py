@@ -65,7 +65,7 @@ def a_fenced_broker_takes_the_place_of_a_cordoned_one(c):
     refuses_messages(c, 'cordoned', replication_factor=2, config={MIN_ISR: 2})
 
 
-@suite('new-topic-risks', stage='extended')
+@suite('new-topic-risks', stage='release')
 def with_a_stopped_broker(run):
     c = run.cluster(Real, run.judge('4.4.0'), 'new-topic-risks')
     c.servers = TwoRacks(c.dir, '4.4.0', 'default.replication.factor=3\n', controller=1)

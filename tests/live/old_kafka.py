@@ -109,6 +109,6 @@ def kafka_2_2(run):
     run_on(run, '2.2.2', a_key_that_the_broker_ignores_gets_a_warning)
 
 
-@suite('kafka-2.4', stage='extended')
+@suite('kafka-2.4', stage='release')
 def kafka_2_4(run):
     run_on(run, '2.4.1')

@@ -162,7 +162,7 @@ def markers_are_not_called_lost_messages(c):
         assert 'up to 4' in text and not re.search('missed|deleted|lost', text), text
 
 
-@suite('other-clients', stage='extended')
+@suite('other-clients', stage='release')
 def other_clients(run):
     c = run.cluster(Site, run.judge('4.4.0'), 'other-clients')
     c.start(WITH_EXTRAS, (1,), f'{TIERED_STORAGE}{SETTINGS}rsm.config.dir={c.dir}/remote\n')

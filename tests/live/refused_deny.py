@@ -51,7 +51,7 @@ def apply_names_the_entries_that_have_locked_it_out(c):
     c.shows('acls kafka-cluster', 'anna=ALLOW')
 
 
-@suite('refused-deny', stage='extended')
+@suite('refused-deny', stage='release')
 def with_an_authorizer_that_refuses_a_deny(run):
     c = run.cluster(Real, run.judge(VERSION), 'refused-deny')
     jars, classes = jvm.class_path(VERSION), run.scratch / 'classes'

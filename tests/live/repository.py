@@ -366,7 +366,7 @@ def on_kafka_4(run):
     run_on(run, judge, Kraft, '4.4.0', True, *IF_OPEN)
 
 
-@suite('repository-slow', stage='extended')
+@suite('repository-slow', stage='release')
 def in_zookeeper_mode_and_under_a_quota(run):
     judge = run.judge()
     run_on(run, judge, ZooKeeperMode, '2.8.2', False, *IF_CLOSED)
@@ -375,7 +375,7 @@ def in_zookeeper_mode_and_under_a_quota(run):
            deletions_wait_for_the_mutation_quota)
 
 
-@suite('repository-deletions', stage='extended')
+@suite('repository-deletions', stage='release')
 def with_deletions(run):
     judge = run.judge('4.4.0')
     deletions = (a_deletion_shows_its_loss_and_spares_a_later_topic, a_topic_that_a_running_consumer_creates_again_stays,

@@ -310,7 +310,7 @@ def restarts_and_elections_cause_no_finding(c):
     equal(re.findall(r'^\w+ (?:state-ignored|log-dir-other-topic|delete-\S+) .*', '\n'.join(reports), re.M), [])
 
 
-@suite('rescues', stage='extended')
+@suite('rescues', stage='release')
 def rescues(run):
     c = run.cluster(Real, run.judge(), 'rescues')
     c.servers = ZooKeeperMode(c.dir, '3.9.1', SETTINGS + ZooKeeperMode.AUTHORIZER)

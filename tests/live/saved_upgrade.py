@@ -59,7 +59,7 @@ def the_removal_is_risky_and_can_be_applied(c):
     equal(Repository(c).warnings, '')
 
 
-@suite('saved-upgrade', stage='extended')
+@suite('saved-upgrade', stage='release')
 def from_3_9_to_4_1(run):
     judge = run.judge()
     c = start(run, judge, 'upgraded', '3.9.1')

@@ -342,7 +342,7 @@ class Steps:
 
 
 # These two mostly wait for timeouts, so they run beside kafka-4.4, after zk.
-@suite('state-combined', stage='live')
+@suite('state-combined')
 def three_combined_nodes(run):
     steps = Steps(run, 'state-combined', Kraft, '4.4.0', controller=3, standbys=(1, 2))
     c, test, check = steps.cluster, steps.test, steps.check
@@ -385,7 +385,7 @@ def three_combined_nodes(run):
     steps.check_without_controller({'lost': readers, 'log_lost': log_readers}, with_cat='lost')
 
 
-@suite('state-dedicated', stage='live')
+@suite('state-dedicated')
 def dedicated_controllers(run):
     steps = Steps(run, 'state-dedicated', Kraft, '3.9.1', standbys=(101, 3))
     c, test, check = steps.cluster, steps.test, steps.check

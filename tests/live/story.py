@@ -8,7 +8,7 @@ from typing import Callable
 
 PATIENCE = float(os.environ.get('PATIENCE', '30'))  # seconds; only a failing test waits this long
 PLAN = 'admin/reassign_partitions'
-# The extended stage of tests/run, and --long, add the stories that are too slow for CI.
+# The release stage of tests/run, and --long, add the stories that are too slow for CI.
 EXTENDED = '1' in (os.environ.get('EXTENDED'), os.environ.get('LONG'))
 
 

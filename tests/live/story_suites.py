@@ -37,7 +37,7 @@ def keep_groups_on_broker_1(cluster):
     cluster.catch_up()  # Both brokers must know the new assignment before isolation.py records it.
 
 
-@suite('zk', stage='live')
+@suite('zk')
 def zookeeper_and_clone(run):
     run.test('the path table has a row for every pattern of the schema', paths.covers_schema)
     judge = run.judge()
@@ -66,7 +66,7 @@ def through_bootstrap_servers(run, version, clients, modules=None):
     run.stories([cluster], selected(all_stories(outages=True)))
 
 
-@suite('kafka-4.4', stage='live')
+@suite('kafka-4.4')
 def kafka_4(run):
     through_bootstrap_servers(run, '4.4.0', '4.4.0')
 

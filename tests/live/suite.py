@@ -25,7 +25,7 @@ OUTAGES = 100
 # From this value on, they need not restore the cluster.
 WRECKING = OUTAGES + 1
 # These suites start first, so that none of them runs alone at the end of its stage.
-LONGEST = 'kafka-4.4', 'zk', 'kafka-2.8', 'recipes'
+LONGEST = 'kafka-4.4', 'zk', 'state-combined', 'state-dedicated', 'kafka-2.8', 'recipes'
 
 
 @dataclass
@@ -35,7 +35,7 @@ class Suite:
     stage: str  # of tests/run
 
 
-def suite(name, stage='clusters'):
+def suite(name, stage='live'):
     return lambda function: Suite(name, function, stage)
 
 

@@ -126,7 +126,7 @@ def a_missing_permission_changes_nothing(c):
     c.shows('topics hers', 'none')
 
 
-@suite('carry', stage='extended')
+@suite('carry', stage='release')
 def from_zookeeper_mode_to_kraft(run):
     judge = run.judge()
     old, new = started(run, judge, ZooKeeperMode, '3.9.1', (1, 2)), started(run, judge, Kraft, '4.4.0', (11, 12, 13))

@@ -25,7 +25,7 @@ def upgrade(c, *nodes):
     c.revive()
 
 
-@suite('upgrade', stage='extended')
+@suite('upgrade', stage='release')
 def rolling_upgrade(run):
     c = run.cluster(Bootstrap, run.judge(), 'upgrade')
     c.start('3.9.1')

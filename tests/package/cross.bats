@@ -3,7 +3,7 @@ load ../lib/mount
 load ../lib/proxy
 
 setup_file() {
-    local file=${CROSS_FILE:?run this with: tests/run arm64}
+    local file=${CROSS_FILE:?run this with: tests/run release --only=cross}
     local cpu=${file##*-}
     export KAFKAFS=$BATS_FILE_TMPDIR/kafkafs
     printf '#!/bin/sh\nexec qemu-%s "%s" "$@"\n' "$cpu" "$file" >"$KAFKAFS"

@@ -93,7 +93,7 @@ as_user_with() {
     needs_mount_namespace
     local old=$BATS_TEST_DIRNAME/../../build-old/bullseye/bin/fusermount
     [ -e /etc/mtab ] || skip "without /etc/mtab, fusermount unmounts nothing for an ordinary user"
-    [ "${EXTENDED-}" = 1 ] || skip "only the extended stage fetches Debian 11's fusermount"
+    [ "${EXTENDED-}" = 1 ] || skip "only the release stage fetches Debian 11's fusermount"
     [ -x "$old" ] || fail "run tests/package/old-libraries first"
     [[ $("$old" -V) == *' 2.9.'* ]]
     refused 'needs fusermount3' as_user_with '' './kafkafs --brokers=1 cluster mnt'

@@ -139,12 +139,14 @@ check_as_nobody() {
     machine 1000
     mkdir tests/compat
     printf '@test %s {\ntrue\n}\n' a b c | tee tests/compat/{one,two}.bats
-    run -0 tests/run compat
+    mkdir -p build/promtool/usr/bin
+    script build/promtool/usr/bin/promtool true
+    run -0 tests/run tests/compat/*.bats
     [[ ${lines[-1]} == '10 passed, 0 failed, 0 skipped' && $output != *'NO MOUNT'* ]]
     script tests/lib/can-mount 'echo "the remedy"; exit 1'
-    run -0 tests/run compat
+    run -0 tests/run tests/compat/*.bats
     [[ $output == *'the remedy'*'[build]'*'NO MOUNT WAS TESTED'*'the remedy'* ]]
     [ "${lines[-1]}" = '4 passed, 0 failed, 6 skipped' ]
-    run -1 .ci/run compat
+    run -1 .ci/run tests/compat/*.bats
     [[ $output == *'the remedy' ]]
 }

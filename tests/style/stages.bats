@@ -11,13 +11,30 @@ ci() {
     bash "$BATS_TEST_TMPDIR/.ci/run"
 }
 
-@test "each stage is in one list, and only extended, fresh, elsewhere and lag are left to be run by hand" {
-    diff <(compgen -A function stage_ | sort) \
-        <(printf 'stage_%s\n' build leftovers "${DEFAULT_STAGES[@]}" "${REMAINING_STAGES[@]}" "${EXTENDED_PARTS[@]}" \
-            extended fresh elsewhere lag | sort)
-    for part in "${EXTENDED_PARTS[@]}"; do
-        declare -f stage_extended | grep -qw "stage_$part"
-    done
+@test "each stage except release is in one of the lists that CI runs" {
+    diff <(compgen -A function stage_ | sort) <(printf 'stage_%s\n' build "${DEFAULT_STAGES[@]}" "${REMAINING_STAGES[@]}" release | sort)
+}
+
+# parts_with ONLY: the output of a stage with the parts a, ab and c, of which c fails.
+parts_with() {
+    # shellcheck disable=SC2016 # the inner shell expands it
+    LOGS=$BATS_TEST_TMPDIR bash -c '. "$0/report.bash"; ONLY=$1
+        three() { part a check a true; part ab check ab true; part c check c false; }
+        stage long three; check_part_names; summary' "$BATS_TEST_DIRNAME/../lib" "$1"
+}
+
+@test "each part prints its own sums, and --only runs exactly the parts that it names" {
+    run -1 parts_with ''
+    [[ $output == *'long --only=ab: 1 passed, 0 failed'*'long --only=c: 0 passed, 1 failed'*'long: 2 passed, 1 failed'* ]]
+    run -0 parts_with ab
+    [ "${lines[-1]}" = '1 passed, 0 failed, 0 skipped' ]
+    run -1 parts_with a,c
+    [ "${lines[-1]}" = '1 passed, 1 failed, 0 skipped' ]
+}
+
+@test "a misspelt part fails the run, which then lists the parts" {
+    run -1 parts_with a,b
+    [[ $output == *'there is no part b; these stages have: a ab c'* ]]
 }
 
 @test "the default run names each stage that it leaves out" {
@@ -65,7 +82,7 @@ unit_summary() {
     done
 }
 
-@test "the tidy stage runs clang-tidy, and the clean result of the other linters does not hide its failure" {
+@test "the lint stage runs clang-tidy, and the clean result of the other linters does not hide its failure" {
     cd "$BATS_TEST_TMPDIR"
     mkdir -p tests/{lib,style}
     ln -s /bin/true tests/lib/build
@@ -74,8 +91,8 @@ unit_summary() {
     printf '#!/bin/sh\necho 1..1; echo ok 1; [ "$1" != --tidy ]\n' >tests/style/lint
     chmod +x tests/style/lint
     # shellcheck disable=SC2016 # the inner shell expands it
-    LOGS=. SCRATCH=. run -1 bash -c '. "$0/report.bash"; . "$0/stages.bash"; bats_files() { :; }; STAGES=(lint tidy)
-        stage_build; tap lint lint_passed lint; stage_tidy; summary' "$BATS_TEST_DIRNAME/../lib"
+    LOGS=. SCRATCH=. run -1 bash -c '. "$0/report.bash"; . "$0/stages.bash"; bats_files() { :; }; STAGES=(lint)
+        stage_build; stage_lint; summary' "$BATS_TEST_DIRNAME/../lib"
     [ "$(grep ^FAILED <<<"$output")" = 'FAILED in ./tidy.tap (exit 1)' ]
 }
 
