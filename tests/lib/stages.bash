@@ -292,6 +292,8 @@ e2e_of() {
 
 # The tests mostly sleep here, so more of them run at once. Some run as other users, who must be able to load the library.
 lag_tests() {
+    # With the delays, tests that repeat a change hundreds of times take minutes.
+    local SLOWEST_FILES=(wait request_faults "${SLOWEST_FILES[@]}") TEST_SECONDS=900
     chmod o+x "$SCRATCH"
     install -m 644 build/tests/lag.so "$SCRATCH"
     LD_PRELOAD=$SCRATCH/lag.so JOBS=$((JOBS * 3)) e2e lag "$ROOT/build/kafkafs" "$ROOT"/tests/{lag,e2e,compat}/*.bats
