@@ -356,12 +356,16 @@ static void screen(struct json_reader *r, bool is_whole)
     if (!(r->flags & JSON_ANY_BYTES))
         g_utf8_validate_len(r->text + r->fed, r->len - r->fed, &invalid);
     size_t end = (size_t)(invalid - r->text);
-    for (size_t step = 1; r->screened < end && step > 0 && !r->why; r->screened += step) {
-        char c = r->text[r->screened];
-        step = c == '\\' ? screen_escape(r, r->screened) : 1;
+    size_t at = r->screened;
+    if (!(r->flags & (JSON_OBJECT_COMMA | JSON_ARRAY_COMMA)) && at < end && !memchr(r->text + at, '\\', end - at))
+        at = end; /* Most texts have nothing to handle. */
+    for (size_t step = 1; at < end && step > 0; at += step) {
+        char c = r->text[at];
+        step = c == '\\' ? screen_escape(r, at) : 1;
         if ((c == '}' && r->flags & JSON_OBJECT_COMMA) || (c == ']' && r->flags & JSON_ARRAY_COMMA))
-            pass_last_comma(r, r->screened);
+            pass_last_comma(r, at);
     }
+    r->screened = at;
     feed_up_to(r, end);
     /* yajl does not report a token after the value before that token has ended. */
     if (r->is_complete && next_token(r) < end)
