@@ -11,7 +11,7 @@
 #define UNKNOWN UINT64_MAX
 
 struct counts {
-    uint64_t active, topics, partitions, offline_partitions, under_replicated, imbalance;
+    uint64_t topics, partitions, offline_partitions, under_replicated, imbalance;
     uint64_t topics_to_delete, topics_ineligible, replicas_to_delete, replicas_ineligible, reassigning;
 };
 
@@ -55,7 +55,6 @@ static void count_all(const struct controller *c, bool live, struct counts *n, G
 {
     GHashTableIter it;
     gpointer value;
-    n->active = c->active;
     n->partitions = c->ctx.n_partitions;
     struct partition_iter partitions = partition_iter(&c->ctx);
     for (const struct partition *p; (p = partition_iter_next(&partitions));) {
@@ -96,7 +95,6 @@ static void append_gauges(GString *out, const struct counts *n)
         const char *name, *help;
         uint64_t value;
     } gauges[] = {
-            {KAFKA_CONTROLLER "activecontrollercount", "Active controllers in this daemon.", n->active},
             {KAFKA_CONTROLLER "globaltopiccount", "Topics.", n->topics},
             {KAFKA_CONTROLLER "globalpartitioncount", "Partitions.", n->partitions},
             {KAFKA_CONTROLLER "offlinepartitionscount",
@@ -178,6 +176,10 @@ void metrics_append(struct controller *c, const struct view_request *r, GString 
     }
     append_gauges(out, &n);
     append_imbalance(out, balances);
+    if (!r->kind.hosted_brokers) { /* Another controller's figures are unknown. */
+        return;
+    }
+    append_one(out, KAFKA_CONTROLLER "activecontrollercount", "gauge", "Active controllers in this daemon.", c->active);
     append_one(out, "kafka_controller_controllerstats_leaderelections_total", "counter",
             "Leader elections that succeeded.", c->metrics.leader_elections);
     append_one(out, "kafka_controller_controllerstats_uncleanleaderelections_total", "counter",

@@ -56,15 +56,14 @@ summary kafka_controller_controllerstats_processingtime_seconds_sum{kind="Broker
 END
 }
 
-@test "kafka:// has the same metrics, but neither deletions nor a controller of its own" {
+@test "kafka:// has the same metrics, but no deletions and nothing about a controller that it cannot see" {
     "$KAFKAFS" --run "kafka://$(<"$M/.state/bootstrap")" -- cat .state/settled .state/metrics >"$W/metrics" 3>&- 4>&-
-    diff <(grep '^# TYPE' "$M/.state/metrics") <(grep '^# TYPE' "$W/metrics")
+    local of_controller='activecontrollercount|controllerstats|controllereventmanager'
+    diff <(grep '^# TYPE' "$M/.state/metrics" | grep -Ev "$of_controller") <(grep '^# TYPE' "$W/metrics")
     has_samples "$W/metrics" <<'END'
-gauge kafka_controller_kafkacontroller_activecontrollercount 0
 gauge kafka_controller_kafkacontroller_globaltopiccount 2
 gauge kafka_controller_kafkacontroller_globalpartitioncount 4
 gauge kafka_controller_kafkacontroller_reassigningpartitionscount 1
 gauge kafka_controller_kafkacontroller_replicastodeletecount 0
-counter kafka_controller_controllerstats_leaderelections_total 0
 END
 }

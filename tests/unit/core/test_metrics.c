@@ -10,8 +10,7 @@ static void metrics(void **state)
     world_topic(w, "b", "{\"0\":[3,1]}");
     world_topic(w, "c", "{\"0\":[3]}"); /* never led: a NewPartition, not an offline one */
     g_autofree char *text = world_ask(w, "/.state/metrics");
-    static const char *const lines[] = {"\nkafka_controller_kafkacontroller_activecontrollercount 1\n",
-            "\nkafka_controller_kafkacontroller_globaltopiccount 3\n",
+    static const char *const lines[] = {"\nkafka_controller_kafkacontroller_globaltopiccount 3\n",
             "\nkafka_controller_kafkacontroller_topicstodeletecount 1\n",
             "\nkafka_controller_kafkacontroller_topicsineligibletodeletecount 1\n",
             "\nkafka_controller_kafkacontroller_preferredreplicaimbalancecount 1\n",
