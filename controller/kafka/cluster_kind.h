@@ -1,6 +1,6 @@
 #pragma once
 /* What kind of cluster a mount has. The source fills this struct once (source/source.h), and all other code tests these
- * flags, never the source. docs/contributing/architecture.md lists them for each source. */
+ * flags, never the source. */
 #include <stdbool.h>
 
 struct cluster_kind {

@@ -106,7 +106,7 @@ PY
     # This shell has no traps of bats, so it spends most of its time in the requests.
     bash -c 'shopt -s nullglob
         for _ in {1..300}; do
-            [ $SECONDS -lt 30 ] || break # The delays of `tests/run lag` would add up to minutes.
+            [ $SECONDS -lt 30 ] || break # The delays of `tests/run release --only=lag` would add up to minutes.
             /bin/true &
             for _ in {1..10}; do
                 names=(topics/*)

@@ -1,4 +1,4 @@
-# The simulated cluster. The long run, and the one over deliberate mistakes, are stages of tests/run.
+# The simulated cluster. The long run, and the one over deliberate mistakes, are part of tests/run.
 sim = executable('sim', files(
     'sim.c', 'scheduler.c', 'tree.c', 'link.c', 'candidate.c', 'machine.c', 'disk.c', 'history.c', 'schedule.c', 'heal.c',
     'settled.c', 'inspect.c', 'tampering.c', 'configs.c', 'leftovers.c', 'way_out.c'),

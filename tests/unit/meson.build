@@ -118,13 +118,13 @@ recorded = {
     'saved/saved': [recordings / 'saved/3.9', recordings / 'saved/3.4', recordings / 'saved/3.5',
         recordings / 'saved/3.8-gz', recordings / 'saved/3.9-snappy'],
 }
-# tests with threads: the tsan stage builds and runs only these
+# tests with threads: the sanitizers stage builds and runs only these
 threaded = ['client', 'controller_thread', 'engine', 'fetch', 'log', 'log_dirs', 'lines', 'notify', 'raw', 'state', 'steps', 'stream',
     'table', 'tree', 'write', 'intake', 'journal', 'queue', 'settle', 'store', 'worker', 'zookeeper', 'lookups',
     'shared_readings', 'journal_files']
 threaded_programs = []
 # These start first, so that no core is idle at the end. Except for the controller's, they run in the slow stage. Under asan,
-# all but the parsers run in the extended stage.
+# all but the parsers run in the release stage.
 slow = ['store/file', 'core/faults', 'check/check', 'mover/simulation', 'admin/plans', 'saved/saved']
 # Optimizing a test's own code doubles the time to compile it, and its run is hardly shorter. Without it,
 # GCC does not know the range of a number, and warns of truncations that cannot happen.
