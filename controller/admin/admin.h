@@ -99,14 +99,14 @@ struct create_topic {
 /* If `op` has partitions, the topic may already exist as a znode that has never had any, as `mkdir` leaves it. */
 void admin_create_topic(const struct admin *a, const struct create_topic *op, struct plan *ret);
 
-#define NO_TOPICS_DOCUMENT "{\"version\":1,\"topics\":{}}"
-/* Creates `n` topics, or none if one is invalid. Each must have a partition count instead of an assignment. */
-void admin_create_topics(const struct admin *a, const struct create_topic *ops, size_t n, struct plan *ret);
+/* What to do with a listed topic that exists already. */
+enum if_existing { EXISTING_IS_UPDATED, EXISTING_IS_REFUSED };
 
-/* Creates the missing topics, adds partitions and replaces overrides. A count or factor of 0 keeps the topic's own, and
- * SCOPE_KEYS keeps its overrides. The configs must not have the throttled-replicas keys, which stay as they are.
- * Nothing is changed unless all topics are valid. */
-void admin_apply_topics(const struct admin *a, const struct create_topic *wanted, size_t n, struct plan *ret);
+/* Creates the missing topics. Updating a topic adds partitions and replaces overrides. A count or factor of 0 keeps the
+ * topic's own, and SCOPE_KEYS keeps its overrides. The configs of an update must not have the throttled-replicas keys,
+ * which stay as they are. Nothing is changed unless all topics are valid. */
+void admin_apply_topics(
+        const struct admin *a, const struct create_topic *wanted, size_t n, enum if_existing mode, struct plan *ret);
 
 struct add_partitions {
     const char *topic;

@@ -18,7 +18,7 @@ libadmin = static_library('kafka_admin', files(
     'staging/op_stage.c', 'staging/op_stage_disks.c', 'staging/op_stage_members.c', 'staging/staged_lines.c', 'staging/staging.c',
     'topics/assign.c', 'topics/awaited_deletions.c', 'topics/bare_topics.c', 'topics/dead_holders.c',
     'topics/inherited_config.c', 'topics/missing_topic.c', 'topics/op_add_partitions.c', 'topics/op_apply_topics.c', 'topics/op_create_topic.c',
-    'topics/op_create_topics.c', 'topics/op_delete_records.c', 'topics/op_delete_topics.c', 'topics/op_elect_leaders.c',
+    'topics/op_delete_records.c', 'topics/op_delete_topics.c', 'topics/op_elect_leaders.c',
     'topics/partition_limits.c', 'topics/topic_batch.c', 'topics/topic_parts.c', 'topics/topic_readers.c',
     'topics/usage.c'),
     include_directories: root, dependencies: admin_deps)

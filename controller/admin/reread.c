@@ -13,11 +13,11 @@ enum {
     SHOW_CONFIRMED_MS = 1000,
 };
 
-static bool refuse_if_unknown(int err, const char *why, struct plan *plan)
+bool refuse_if_unknown(int err, const char *why, struct plan *plan)
 {
     if (err != 0)
         plan_refuse(plan, err, "nothing was sent, because the current state is unknown: %s", why);
-    return err == 0;
+    return err != 0;
 }
 
 bool admin_reread(const struct admin *a, const char *path, struct plan *plan)
@@ -25,7 +25,7 @@ bool admin_reread(const struct admin *a, const char *path, struct plan *plan)
     g_autofree char *why = NULL;
     write_prepare_connections(a);
     int err = query_reread(a->write->query, path, &why);
-    return refuse_if_unknown(err, why, plan);
+    return !refuse_if_unknown(err, why, plan);
 }
 
 bool admin_reread_topics(const struct admin *a, GPtrArray *topics, struct plan *plan)
@@ -33,7 +33,7 @@ bool admin_reread_topics(const struct admin *a, GPtrArray *topics, struct plan *
     g_autofree char *why = NULL;
     write_prepare_connections(a);
     int err = query_reread_topics(a->write->query, topics, &why);
-    return refuse_if_unknown(err, why, plan);
+    return !refuse_if_unknown(err, why, plan);
 }
 
 enum { ITS_TOPICS_CONFIG = SCOPE_ALL + 1 };
@@ -84,7 +84,7 @@ bool admin_read_needs(const struct admin *a, const char *path, struct plan *plan
     }
     g_autofree char *why = NULL;
     int err = query_read_unread(a->write->query, &needs, &why);
-    return refuse_if_unknown(err, why, plan);
+    return !refuse_if_unknown(err, why, plan);
 }
 
 bool tree_node_reread(const struct admin *a, const char *path, struct tree_node *ret, struct plan *plan)

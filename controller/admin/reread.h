@@ -2,6 +2,8 @@
 /* Polls the tree of a kafka:// cluster before an operation, and afterwards until it shows the change. These block. */
 #include "controller/admin/write.h"
 
+/* If `err` is the errno of a failed reading, refuses the plan with its reason `why`, and returns true. */
+bool refuse_if_unknown(int err, const char *why, struct plan *plan);
 /* Polls the part of the tree with `path`, once per write. If that fails, it refuses the plan and returns false. */
 bool admin_reread(const struct admin *a, const char *path, struct plan *plan);
 /* Like admin_reread() on kafka://, for only these topics. The array must own their names. */

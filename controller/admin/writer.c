@@ -214,14 +214,13 @@ void writer_refuse_unvalidated(const struct admin *a, const Request *r, struct p
     report_failure(a, r, false, "nothing was changed, because it is unknown whether the value is valid", plan);
 }
 
-void writer_judge_validation(
-        const struct admin *a, Request *r, const struct result *result, const char *name, struct plan *plan)
+void writer_judge_validation(const struct admin *a, Request *r, const struct result *result, struct plan *plan)
 {
     take_error(r, result ? result : &incomplete);
     if (r->err == EIO) /* a validator has thrown an exception */
         r->err = EINVAL;
     if (r->err != 0)
-        report_failure(a, r, false, name, plan);
+        report_failure(a, r, false, NULL, plan);
 }
 
 /* Adds a warning to the plan and to the preview. --diff and --apply show neither here, so they print it. */
@@ -275,39 +274,15 @@ void writer_check_skipped(const struct admin *a, const Request *r, size_t index,
         plan_refuse(plan, EEXIST, "topic %s already exists", name);
 }
 
-static void validate(const struct admin *a, int32_t broker, Request *r, size_t n, bool named, struct plan *plan)
+void writer_validate(const struct admin *a, int32_t broker, Request *r, struct plan *plan)
 {
     const struct route route = writer_validation_route(a, broker);
     request_begin_call(r, &route);
-    bool has_response = writer_end_validation(a, r, &route);
-    if (writer_skipped_validation(a, r, plan)) {
-        for (size_t i = 0; i < n && plan->type != PLAN_REFUSE; i++)
-            writer_check_skipped(a, r, i, plan);
-        return;
-    }
-    if (!has_response) {
+    g_autoptr(GArray) results = writer_end_validation(a, r, &route) ? request_results(r) : NULL;
+    if (writer_skipped_validation(a, r, plan))
+        writer_check_skipped(a, r, 0, plan);
+    else if (!results)
         writer_refuse_unvalidated(a, r, plan);
-        return;
-    }
-    g_autoptr(GArray) results = request_results(r);
-    const struct result *result = &incomplete;
-    for (guint i = 0; i < results->len; i++) {
-        result = &g_array_index(results, struct result, i);
-        /* Stop at the first error. A topic that the controller mutation quota has throttled is not an error. */
-        if (result->code != KERR_NONE && !(named && result->code == KERR_THROTTLING_QUOTA_EXCEEDED))
-            break;
-        result = results->len < n ? &incomplete : NULL;
-    }
-    if (result)
-        writer_judge_validation(a, r, result, named ? result->topic : NULL, plan);
-}
-
-void writer_validate(const struct admin *a, int32_t broker, Request *r, struct plan *plan)
-{
-    validate(a, broker, r, 1, /* named= */ false, plan);
-}
-
-void writer_validate_each(const struct admin *a, int32_t broker, Request *r, size_t n, struct plan *plan)
-{
-    validate(a, broker, r, n, /* named= */ true, plan);
+    else
+        writer_judge_validation(a, r, results->len > 0 ? &g_array_index(results, struct result, 0) : NULL, plan);
 }

@@ -41,16 +41,13 @@ void writer_results(
 /* Sends a request that has ValidateOnly set, and refuses the plan unless the cluster accepts it. If the cluster
  * might ignore that flag, the write gets a warning instead. */
 void writer_validate(const struct admin *a, int32_t broker, Request *r, struct plan *plan);
-/* Like writer_validate(), for a request with `n` topics. A refusal names the topic. */
-void writer_validate_each(const struct admin *a, int32_t broker, Request *r, size_t n, struct plan *plan);
 
 /* These three serve a caller that sends a validation itself, to get a result for each item. The first returns a route
  * with a shorter deadline. The second refuses the plan for a request without a response. The third refuses the plan if
- * `result` is an error or NULL; `name` may be NULL. */
+ * `result` is an error or NULL. */
 struct route writer_validation_route(const struct admin *a, int32_t broker);
 void writer_refuse_unvalidated(const struct admin *a, const Request *r, struct plan *plan);
-void writer_judge_validation(
-        const struct admin *a, Request *r, const struct result *result, const char *name, struct plan *plan);
+void writer_judge_validation(const struct admin *a, Request *r, const struct result *result, struct plan *plan);
 
 /* Returns whether the client has not sent this validation, because the cluster might carry it out (client/peer.c). If
  * so, it warns that Kafka has not validated the write. */

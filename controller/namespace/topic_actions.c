@@ -20,30 +20,6 @@ void plan_new_topic(const struct actions *a, const struct request *r, struct pla
 
 /* ---- counts ---- */
 
-static struct create_topic from_counts(const char *topic, const cJSON *doc, GArray *config)
-{
-    const cJSON *given = cJSON_GetObjectItemCaseSensitive(doc, "replication_factor");
-    config_text_object(doc, config);
-    return (struct create_topic){.name = topic,
-            .config = config,
-            .scope = cJSON_GetObjectItemCaseSensitive(doc, "config") ? SCOPE_DOCUMENT : SCOPE_KEYS,
-            .partitions = cJSON_GetObjectItemCaseSensitive(doc, "partitions")->valueint,
-            .replication_factor = given ? given->valueint : 0};
-}
-
-int topic_parse_counts(const char *name, cJSON *doc, GArray *config, struct create_topic *ret, char **ret_why)
-{
-    const char *bad = topic_name_why_bad(name);
-    if (bad)
-        return explain(EINVAL, ret_why, "%s", bad);
-    if (!topic_has_counts(doc))
-        return explain(EINVAL, ret_why, "expected an object with a number of partitions, such as {\"partitions\":3}");
-    if (!check_topic(doc, ret_why))
-        return EINVAL;
-    *ret = from_counts(name, doc, config);
-    return 0;
-}
-
 static void plan_counts(const struct actions *a, const struct request *r, const cJSON *doc, struct plan *ret)
 {
     const char *topic = path_name(r->path);
@@ -60,7 +36,13 @@ static void plan_counts(const struct actions *a, const struct request *r, const 
         return;
     }
     g_autoptr(GArray) config = config_edits_new();
-    const struct create_topic op = from_counts(topic, doc, config);
+    const cJSON *factor = cJSON_GetObjectItemCaseSensitive(doc, "replication_factor");
+    config_text_object(doc, config);
+    const struct create_topic op = {.name = topic,
+            .config = config,
+            .scope = cJSON_GetObjectItemCaseSensitive(doc, "config") ? SCOPE_DOCUMENT : SCOPE_KEYS,
+            .partitions = cJSON_GetObjectItemCaseSensitive(doc, "partitions")->valueint,
+            .replication_factor = factor ? factor->valueint : 0};
     admin_create_topic(&a->admin, &op, ret);
 }
 

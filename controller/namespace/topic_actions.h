@@ -17,5 +17,3 @@ bool refuse_partition_state(const struct request *r, struct plan *ret);
 /* Is the write at this path part of an attempt to remove a topic, or all of its partitions? Only then may a refusal
  * advise to delete the topic. */
 bool write_removes_topic(const struct admin *a, const char *path);
-/* For state_config. */
-int topic_parse_counts(const char *name, cJSON *doc, GArray *config, struct create_topic *ret, char **ret_why);

@@ -7,7 +7,6 @@
 #include "controller/kafka/lookup.h"
 #include "controller/moves/throttle_ledger.h"
 #include "controller/namespace/config_text.h"
-#include "controller/namespace/topic_actions.h"
 #include "controller/namespace/values.h"
 #include "controller/namespace/written_text.h"
 #include "fs/base/json_reader.h"
@@ -72,35 +71,6 @@ static cJSON *parse_json(const char *text, char **ret_why)
             quote_value(value);
     }
     return doc;
-}
-
-void plan_create_topics(const struct admin *a, const char *text, struct plan *ret)
-{
-    g_autofree char *why = NULL;
-    g_autoptr(cJSON) doc = parse_json(text, &why);
-    g_autoptr(GArray) ops = g_array_new(FALSE, FALSE, sizeof(struct create_topic));
-    g_autoptr(GPtrArray) configs = g_ptr_array_new_with_free_func((GDestroyNotify)g_array_unref);
-    if (!doc || find_bad_member(doc, &why)) {
-        plan_refuse(ret, EINVAL, "%s%s", why, doc ? "" : "; expected " NO_TOPICS_DOCUMENT " with the topics in it");
-        return;
-    }
-    for (cJSON *item = cJSON_GetObjectItemCaseSensitive(doc, "topics")->child; item; item = item->next) {
-        struct create_topic op;
-        GArray *config = config_edits_new();
-        g_ptr_array_add(configs, config);
-        int err = json_find_unsupported(item, fields_in_mount, NULL, &why)
-                          ? EINVAL
-                          : topic_parse_counts(item->string, item, config, &op, &why);
-        if (err != 0) {
-            plan_refuse(ret, err, "topic \"%s\": %s", text_clip(item->string), why);
-            return;
-        }
-        g_array_append_val(ops, op);
-    }
-    if (ops->len > 0)
-        admin_create_topics(a, &g_array_index(ops, struct create_topic, 0), ops->len, ret);
-    else
-        ret->type = PLAN_NOTHING;
 }
 
 char *topics_why_malformed(const char *written, size_t len)
@@ -204,7 +174,7 @@ GArray *topics_parse(const char *text, GHashTable *deletions, char **ret_why)
     return g_steal_pointer(&topics);
 }
 
-static void plan_document(const struct admin *a, const char *text, struct plan *ret)
+static void plan_document(const struct admin *a, const char *text, enum if_existing mode, struct plan *ret)
 {
     char *why = NULL;
     g_autoptr(GArray) wanted = topics_parse(text, NULL, &why);
@@ -214,16 +184,27 @@ static void plan_document(const struct admin *a, const char *text, struct plan *
     }
     for (guint i = 0; i < wanted->len; i++) {
         const struct create_topic *topic = &g_array_index(wanted, struct create_topic, i);
-        drop_throttled_replicas(a, topic->name, (GArray *)topic->config, ret);
+        if (mode == EXISTING_IS_UPDATED) {
+            drop_throttled_replicas(a, topic->name, (GArray *)topic->config, ret);
+        } else if (topic->partitions == 0) {
+            plan_refuse(ret, EINVAL, "topic \"%s\": expected a number of partitions, such as {\"partitions\":3}",
+                    topic->name);
+            return;
+        }
     }
-    admin_apply_topics(a, (const struct create_topic *)(void *)wanted->data, wanted->len, ret);
+    admin_apply_topics(a, (const struct create_topic *)(void *)wanted->data, wanted->len, mode, ret);
+}
+
+void plan_create_topics(const struct admin *a, const char *text, struct plan *ret)
+{
+    plan_document(a, text, EXISTING_IS_REFUSED, ret);
 }
 
 /* Plans a write to admin/topics. A document is applied as soon as its braces balance, so after an extra `}` the rest
  * comes as a second write. If that is refused, the reason says that the first part was applied. */
 void plan_topics(const struct admin *a, const char *text, struct plan *ret)
 {
-    plan_document(a, text, ret);
+    plan_document(a, text, EXISTING_IS_UPDATED, ret);
     if (ret->type == PLAN_REFUSE && ret->reason && a->write->request->follows_lines)
         plan_refuse(
                 ret, ret->err, "the text began with a whole document, which was applied. In the rest: %s", ret->reason);

@@ -7,7 +7,7 @@ void plan_topics(const struct admin *a, const char *text, struct plan *ret);
 /* Returns the text's JSON syntax error, to be freed, or NULL. It names the topic in or after which the error is. */
 char *topics_why_malformed(const char *written, size_t len);
 
-/* Parses a document for `admin/topics`. Returns its topics (struct create_topic) in the order of the text, or NULL with
+/* Parses a document for either file. Returns its topics (struct create_topic) in the order of the text, or NULL with
  * a reason that has the position. The array owns their names and configs. Pure.
  *
  * `"delete":false` means nothing. Any other value of that field is an error if `deletions` is NULL. Otherwise that

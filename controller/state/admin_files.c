@@ -19,7 +19,7 @@ void read_max_moves(struct state_file *f)
 
 void read_create_topics(struct state_file *f)
 {
-    g_string_append(f->text, NO_TOPICS_DOCUMENT "\n");
+    g_string_append(f->text, "{\"version\":1,\"topics\":{}}\n");
 }
 
 void read_delete_records(struct state_file *f)

@@ -29,7 +29,8 @@ EEXIST|"old_one":{"partitions":1}|collides with topic old.one
 EINVAL|"a_b":{"partitions":1}|a_b collides with a.b
 EINVAL|"good":{"partitions":2}|good
 EINVAL|"a/b":{"partitions":1}|topic "a/b"
-EINVAL|"bad":{"partitions":{"0":[1]}}|a number of partitions
+EINVAL|"bad":{"partitions":{"0":[1]}}|topic "bad": partitions: 
+EINVAL|"bad":{"replication_factor":1}|a number of partitions
 EINVAL|"bad":{"partitions":1,"replicas":2}|"replicas" is not supported
 EINVAL|"bad":{"partitions":1,"replication_factor":9}|bad: 
 EINVAL|"bad":{"partitions":1,"config":{"retention.ms":"soon"}}|bad: 
@@ -41,7 +42,7 @@ END
         n=$((n + 20))
     done
     is "$(topics)" 41
-    grep -F 'mkdir admin/delete_topics/t21-0 admin/delete_topics/t21-1 ' .state/undo
+    is "$(grep -c 'mkdir admin/delete_topics/t21-' .state/undo)" 20
 }
 
 @test "a batch is validated once, sent once, and recorded by name" {
@@ -55,10 +56,26 @@ END
     is "$(topics)" 4
 }
 
+@test "a topic that exists refuses the batch before the cluster validates it" {
+    start_kafkafs -o write,refresh=0
+    cd "$M"
+    refused "$EEXIST" create '"a":{"partitions":1},"old.one":{"partitions":1},"old_one":{"partitions":1}'
+    reason 'topic old.one: the topic already exists; topic old_one: '
+    run -1 grep -x CreateTopics "$P/requests"
+}
+
+@test "new topics need no config notification" {
+    cd "$H"
+    local before
+    before=$(getfattr --only-values -n user.zk.cversion config/changes)
+    create '"a":{"partitions":1,"config":{"flush.ms":"7"}},"b":{"partitions":1,"config":{"flush.ms":"7"}}'
+    is "$(getfattr --only-values -n user.zk.cversion config/changes)" "$before"
+}
+
 @test "-o confirm=all holds the document as a whole" {
     start_kafkafs -o confirm=all,refresh=0
     cd "$M"
-    held "$FILE: creates 2 topics with 3 partitions; creates topic a with 1 partition; creates topic b with 2 partitions" \
+    held "$FILE: creates 2 topics; a: creates topic a with 1 partition; b: creates topic b with 2 partitions" \
         "create '\"a\":{\"partitions\":1},\"b\":{\"partitions\":2}'"
     is "$(topics)" 1
     confirm "$ID"

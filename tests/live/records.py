@@ -42,7 +42,7 @@ def many_topics_are_created_or_none(c):
     topics = {f'placed_batch{n}': {'partitions': 2, 'config': {'retention.ms': '-1'}} for n in range(scaled(5, 300))}
     (c.dir / 'good').write_text(json.dumps({'version': 1, 'topics': topics}, indent=2))
     (c.dir / 'bad').write_text(json.dumps({'topics': {**topics, 'thin': {'partitions': 1, 'replication_factor': 9}}}))
-    c.refused('cp "$W/bad" .state/admin/create_topics', 'EINVAL', 'thin: .*No topic was created')
+    c.refused('cp "$W/bad" .state/admin/create_topics', 'EINVAL', 'nothing was changed: topic thin: ')
     equal(c.ask('topics placed_batch0'), 'none')
     c.sh('cp "$W/good" .state/admin/create_topics; test -d brokers/topics/placed_batch4')
     c.shows('replica-counts placed_batch4', '1/1')

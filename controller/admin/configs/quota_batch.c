@@ -69,7 +69,7 @@ static void validate_quotas(const struct admin *a, const struct batch_item *item
         plan_clear(items[i].plan);
         items[i].plan->type = PLAN_TXN;
         if (results)
-            writer_judge_validation(a, r, result_of(r, i, by_entity), NULL, items[i].plan);
+            writer_judge_validation(a, r, result_of(r, i, by_entity), items[i].plan);
         else
             writer_refuse_unvalidated(a, r, items[i].plan);
     }

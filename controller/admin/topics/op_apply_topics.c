@@ -1,6 +1,6 @@
-/* Applies a document that lists topics, such as `.state/admin/topics`. Each difference from the cluster is a "part": an
- * operation on one topic (topic_parts.h). Each step here (runner.h) runs the same step of every part, so the parts keep
- * their own guards, previews and undo commands, but share requests. */
+/* Applies a document that lists topics: `.state/admin/topics` or `create_topics`. Each difference from the cluster is a
+ * "part": an operation on one topic (topic_parts.h). Each step here (runner.h) runs the same step of every part, so the
+ * parts keep their own guards, previews and undo commands, but share requests. */
 #include <string.h>
 #include "controller/admin/last_reads.h"
 #include "controller/admin/record.h"
@@ -12,6 +12,7 @@
 struct document {
     const struct create_topic *wanted;
     size_t n;
+    bool only_creates; /* A topic that exists is refused. */
     GPtrArray *parts;
     int32_t default_factor; /* the default replication factor, or 0 if the cluster fills it in */
     guint warnings;
@@ -103,10 +104,19 @@ static struct topic_batch batch_of(const struct document *d, enum topic_action l
 
 /* ---- the steps of every cluster ---- */
 
+static void refuse_existing(const struct admin *a, void *state, struct plan *plan)
+{
+    const char *topic = ((struct creation *)state)->op->name;
+    if (admin_kind(a).polled ? topic_count_partitions(a->mirror, topic) > 0 : lookup_topic_is_taken(a->mirror, topic))
+        plan_refuse(plan, EEXIST, "the topic already exists");
+}
+
+/* A document that only creates topics is refused before the cluster validates it, which would use up the controller
+ * mutation quota. Any other goes on, so that the user sees all its faults at once. */
 static void prepare(const struct admin *a, void *state, struct plan *plan)
 {
     struct document *d = state;
-    d->parts = topic_parts_find(a, d->wanted, d->n, plan);
+    d->parts = (d->only_creates ? topic_parts_create : topic_parts_find)(a, d->wanted, d->n, plan);
     if (plan->type == PLAN_TXN && d->parts->len == 0)
         plan->type = PLAN_NOTHING;
     if (plan->type != PLAN_TXN)
@@ -114,6 +124,11 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     FOREACH_PART (p, d)
         if (p->change.action != TOPIC_CONFIGURE)
             run_part_step(p->type->prepare, a, d, p, plan);
+    if (!d->only_creates)
+        return;
+    FOREACH_PART (p, d)
+        run_part_step(refuse_existing, a, d, p, plan);
+    gather_refusals(d, plan);
 }
 
 static void guard(const struct admin *a, void *state, struct plan *plan)
@@ -121,6 +136,8 @@ static void guard(const struct admin *a, void *state, struct plan *plan)
     struct document *d = state;
     FOREACH_PART (p, d)
         run_part_step(p->type->guard, a, d, p, plan);
+    if (d->only_creates)
+        gather_refusals(d, plan);
 }
 
 static void review_totals(const struct document *d, struct review *r)
@@ -150,6 +167,10 @@ static void review(const struct admin *a, void *state, struct plan *plan)
 {
     struct document *d = state;
     struct review *r = a->write->review;
+    if (d->only_creates && d->n == 1) { /* With -i, one answer can approve this write and other creations like it. */
+        topic_creation.review(a, &((struct topic_part *)d->parts->pdata[0])->creation, plan);
+        return;
+    }
     topic_parts_expect_review(a, d->parts);
     FOREACH_PART (p, d)
         run_part_step(p->type->review, a, d, p, plan);
@@ -198,7 +219,7 @@ static void check_for_znodes(const struct admin *a, void *state, struct plan *pl
     struct document *d = state;
     __attribute__((cleanup(plan_clear))) struct plan ignored = {.type = PLAN_TXN};
     AUTO_TOPIC_BATCH b = batch_of(d, TOPIC_CONFIGURE);
-    if (admin_kind(a).remote_brokers && b.waiting.length > 1)
+    if (admin_kind(a).remote_brokers && !d->only_creates && b.waiting.length > 1)
         topic_batch_validate(a, &b, note_acceptance, &ignored);
     FOREACH_PART (p, d)
         run_part_step(p->type->znodes.validate, a, d, p, plan);
@@ -286,12 +307,13 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
         return;
     if (b.waiting.length > 0)
         plan_refuse(plan, plan->err, "%s; later changes that were not sent: %u", plan->reason, b.waiting.length);
-    if (plan->type == PLAN_REFUSE && (plan->record->applied || plan->record->in_doubt))
+    if (plan->type == PLAN_REFUSE && !d->only_creates && (plan->record->applied || plan->record->in_doubt))
         plan_refuse(plan, plan->err, "%s. The same write can be repeated", plan->reason);
     explain_quota(a, d, plan);
 }
 
-void admin_apply_topics(const struct admin *a, const struct create_topic *wanted, size_t n, struct plan *ret)
+void admin_apply_topics(
+        const struct admin *a, const struct create_topic *wanted, size_t n, enum if_existing mode, struct plan *ret)
 {
     static const struct operation type = {.prepare = prepare,
             .guard = guard,
@@ -301,7 +323,7 @@ void admin_apply_topics(const struct admin *a, const struct create_topic *wanted
             .undo = undo};
     if (partitions_refuse_excess(a, wanted, n, ret))
         return;
-    struct document d = {.wanted = wanted, .n = n};
+    struct document d = {.wanted = wanted, .n = n, .only_creates = mode == EXISTING_IS_REFUSED};
     admin_run(a, &type, &d, ret);
     g_clear_pointer(&d.parts, g_ptr_array_unref);
 }

@@ -84,7 +84,8 @@ static Request *growth_request(const struct admin *a, const GPtrArray *changes, 
     return r;
 }
 
-Request *topic_batch_take(const struct admin *a, struct topic_batch *b, bool validate_only, GPtrArray *taken)
+/* Moves as many waiting changes as fit in one request to `taken`, and returns that request. */
+static Request *take_request(const struct admin *a, struct topic_batch *b, bool validate_only, GPtrArray *taken)
 {
     const enum topic_action action = ((const struct topic_change *)g_queue_peek_head(&b->waiting))->action;
     int64_t records = 0;
@@ -140,7 +141,7 @@ static void report_verdicts(const struct admin *a, Request *r, const GPtrArray *
         /* Report no result for a throttled validation, because it does not tell whether the change is valid. */
         if (result && result->code == KERR_THROTTLING_QUOTA_EXCEEDED)
             continue;
-        writer_judge_validation(a, r, result, NULL, &verdict);
+        writer_judge_validation(a, r, result, &verdict);
         take(c, &verdict);
     }
 }
@@ -162,7 +163,7 @@ static void validate_together(
     const struct route route = writer_validation_route(a, TO_CONTROLLER);
     for (guint i = 0; i < max_requests && b->waiting.length > 0; i++) {
         g_ptr_array_add(changes, g_ptr_array_new());
-        g_ptr_array_add(requests, topic_batch_take(a, b, /* validate_only= */ true, changes->pdata[i]));
+        g_ptr_array_add(requests, take_request(a, b, /* validate_only= */ true, changes->pdata[i]));
         request_begin_call(requests->pdata[i], &route);
     }
     for (guint i = 0; i < requests->len; i++) {
@@ -271,7 +272,7 @@ static void send_next(const struct admin *a, struct topic_batch *b, struct plan 
     const struct topic_change *first = g_queue_peek_head(&b->waiting);
     const struct error_advice advice[] = {{KERR_TOPIC_AUTHORIZATION_FAILED, permissions[first->action]}, {0, NULL}};
     g_autoptr(GPtrArray) taken = g_ptr_array_new(), names = g_ptr_array_new();
-    g_autoptr(Request) r = topic_batch_take(a, b, /* validate_only= */ false, taken);
+    g_autoptr(Request) r = take_request(a, b, /* validate_only= */ false, taken);
     for (guint i = 0; i < taken->len; i++)
         g_ptr_array_add(names, (char *)((const struct topic_change *)taken->pdata[i])->topic);
     g_autoptr(GArray) results = writer_call(a, TO_CONTROLLER, r, names->len, (const char *const *)names->pdata, plan);

@@ -28,8 +28,6 @@ static inline void topic_batch_clear(struct topic_batch *b)
 /* Returns the default replication factor if a new topic needs it and the broker is too old to fill it in. Otherwise it
  * returns 0. It may refuse the plan. */
 int32_t topic_batch_default_factor(const struct admin *a, const struct topic_batch *b, struct plan *plan);
-/* Moves as many waiting changes as fit in one request to `taken`, and returns that request. */
-Request *topic_batch_take(const struct admin *a, struct topic_batch *b, bool validate_only, GPtrArray *taken);
 
 /* Receives the cluster's result for one change. `verdict` is a refusal, or has the type PLAN_TXN for a valid change. */
 typedef void topic_verdict(struct topic_change *change, const struct plan *verdict);

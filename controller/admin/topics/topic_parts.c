@@ -66,14 +66,16 @@ void topic_part_copy_refusal(struct topic_change *change, const struct plan *ver
 
 static void add_creation(struct comparison *c, const struct create_topic *wanted)
 {
-    __attribute__((cleanup(plan_clear))) struct plan verdict = {.type = PLAN_TXN};
     struct topic_part *p = add_part(c, wanted->name, TOPIC_CREATE);
+    char *key = g_strdelimit(g_strdup(wanted->name), ".", '_');
+    const char *other = g_hash_table_lookup(c->metric_names, key);
+    g_hash_table_replace(c->metric_names, key, (char *)wanted->name);
     creation_init(&p->creation, wanted);
     if (wanted->partitions == 0)
-        plan_refuse(&verdict, EINVAL, "the topic does not exist. To create it, add \"partitions\"");
-    else
-        topic_refuse_collision(c->metric_names, wanted->name, &verdict);
-    topic_part_copy_refusal(&p->change, &verdict);
+        p->err = explain(EINVAL, &p->why, "the topic does not exist. To create it, add \"partitions\"");
+    else if (other)
+        p->err = explain(
+                EINVAL, &p->why, "%s collides with %s (`.` and `_` are the same in metric names)", wanted->name, other);
 }
 
 /* Chooses the replicas of the new partitions, which the topic's znode must list. Returns 0, or an errno. */
@@ -271,10 +273,8 @@ GPtrArray *topic_parts_find(const struct admin *a, const struct create_topic *wa
     int err = reread_topics(a, wanted, n, &why);
     if (err == 0)
         err = topic_definition_check_list(a->mirror, &why);
-    if (err != 0) {
-        plan_refuse(plan, err, "nothing was sent, because the current state is unknown: %s", why);
+    if (refuse_if_unknown(err, why, plan))
         return parts;
-    }
     g_autoptr(GHashTable) targets = admin_move_targets(a), metric_names = text_set_new();
     /* A mount that checks its writes adds a notification to each of them. */
     bool may_lack_notifications = admin_kind(a).hosted_brokers && !a->as_live;
@@ -287,6 +287,36 @@ GPtrArray *topic_parts_find(const struct admin *a, const struct create_topic *wa
         claim_topic(a->write->review, &wanted[i]);
     g_ptr_array_sort(parts, compare_parts);
     return parts;
+}
+
+/* Refreshes the tree before it refuses a name, since that topic may be gone. If the tree lacks an existing topic, the
+ * cluster's validation refuses the name. A single topic is not validated, so it is read. EACCES is then ignored,
+ * because Kafka lets a user create a topic that the user may not describe. */
+static void reread_names(const struct admin *a, const struct create_topic *wanted, size_t n, struct plan *plan)
+{
+    bool is_any_taken = false;
+    for (size_t i = 0; i < n && !is_any_taken; i++) {
+        g_autofree char *other = topic_index_colliding(a->topics, wanted[i].name);
+        is_any_taken = other || lookup_topic_exists(a->mirror, wanted[i].name);
+    }
+    if (is_any_taken || a->write->review) {
+        admin_reread(a, "/brokers/topics", plan);
+    } else if (n == 1) {
+        g_autofree char *path = path_join("/brokers/topics", wanted->name), *why = NULL;
+        int err = query_reread(a->write->query, path, &why);
+        refuse_if_unknown(err == EACCES ? 0 : err, why, plan);
+    }
+}
+
+GPtrArray *topic_parts_create(const struct admin *a, const struct create_topic *wanted, size_t n, struct plan *plan)
+{
+    g_autoptr(GHashTable) metric_names = text_set_new();
+    struct comparison c = {.metric_names = metric_names, .parts = g_ptr_array_new_with_free_func(part_free)};
+    for (size_t i = 0; i < n; i++)
+        add_creation(&c, &wanted[i]);
+    if (n > 0)
+        reread_names(a, wanted, n, plan);
+    return c.parts;
 }
 
 struct topic_batch topic_parts_batch(const GPtrArray *parts, enum topic_action last)

@@ -24,6 +24,9 @@ struct topic_part {
  * The prepare step has run only for the parts that change a config. This blocks, and refuses the plan if the current
  * state is unknown. The parts borrow `wanted`. */
 GPtrArray *topic_parts_find(const struct admin *a, const struct create_topic *wanted, size_t n, struct plan *plan);
+/* Like topic_parts_find(), but returns a part that creates each topic, in the given order, even if the topic exists. It
+ * reads less from the cluster, because it compares nothing. */
+GPtrArray *topic_parts_create(const struct admin *a, const struct create_topic *wanted, size_t n, struct plan *plan);
 /* If `verdict` is a refusal, copies its errno and reason to the part that contains `change`. */
 void topic_part_copy_refusal(struct topic_change *change, const struct plan *verdict);
 /* Returns a batch of the parts that are not refused and whose action is `last` or an earlier one. */

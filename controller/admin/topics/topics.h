@@ -18,9 +18,6 @@ void creation_clear(struct creation *c);
 const char *topic_deletion_advice(const struct admin *a);
 /* Returns the reason to refuse a creation, to be freed, if a topic of this name is being deleted. Otherwise NULL. */
 char *topic_why_name_is_not_free(const struct admin *a, const char *topic);
-/* Refuses the plan if `name` differs from the name of an earlier call at most in `.` and `_`. `metric_names` collects
- * the names, which it borrows, and starts as a text_set_new(). This function is in op_create_topics.c. */
-void topic_refuse_collision(GHashTable *metric_names, const char *name, struct plan *plan);
 /* Refuses the plan and returns true if the assignment is too large for a znode. */
 bool topic_refuse_size(const struct bytes *assignment, struct plan *plan);
 /* Warns of unregistered brokers among the replicas of the new partitions, which begin at index `from`. */

@@ -35,14 +35,14 @@ static void test_a_topic_that_exists_may_have_been_created(void **state)
     fake.refusal = (struct fake_refusal){&CreateTopicsRequest_message, NULL, KERR_TOPIC_ALREADY_EXISTS, 2};
     assert_unknown(fs_write("/brokers/topics/a", "{'partitions':1}"), EEXIST);
     assert_unknown(fs_write(CREATE, ONE_TOPIC), EEXIST);
-    assert_null(strstr(fs_errors(), "No topic was created"));
+    assert_null(strstr(fs_errors(), "nothing was changed"));
 }
 
 static void test_a_topic_that_existed_before_is_refused(void **state)
 {
     fake_mount(MOUNT_WRITE);
     fake_add_topic("a", 1, "1", 0);
-    assert_refused(fs_write(CREATE, ONE_TOPIC), EEXIST, "No topic was created");
+    assert_refused(fs_write(CREATE, ONE_TOPIC), EEXIST, "nothing was changed");
     assert_null(strstr(fs_events(), "unknown"));
 }
 
@@ -60,7 +60,7 @@ static void test_a_quota_that_outlasts_the_deadline_gets_advice(void **state)
     fake.refusal = (struct fake_refusal){&CreateTopicsRequest_message, NULL, KERR_THROTTLING_QUOTA_EXCEEDED, INT_MAX};
     assert_int_equal(fs_write(CREATE, TWO_TOPICS), EAGAIN);
     assert_contains(fake_take_writes(), "CreateTopics");
-    assert_contains(fs_errors(), "one at a time");
+    assert_contains(fs_errors(), "fewer topics at a time");
 }
 
 static void test_a_confirmation_that_meets_a_quota_stays_held(void **state)

@@ -72,7 +72,7 @@ static void test_topics_file_adds_partitions_to_the_version_it_has_read(void **s
 {
     struct plan plan = {0};
     const struct create_topic wanted = {.name = "full", .partitions = 2, .scope = SCOPE_KEYS};
-    admin_apply_topics(&actions.admin, &wanted, 1, &plan);
+    admin_apply_topics(&actions.admin, &wanted, 1, EXISTING_IS_UPDATED, &plan);
     assert_int_equal(plan.type, PLAN_TXN);
     assert_int_equal(plan.txn->ops[0].type, OP_SET);
     assert_int_equal(plan.txn->ops[0].version, 4);
