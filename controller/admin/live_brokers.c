@@ -8,6 +8,7 @@
 #include "controller/config/config_edit.h"
 #include "controller/config/dynamic_broker.h"
 #include "controller/kafka/lookup.h"
+#include "controller/readers/fallback.h"
 #include "controller/readers/settings.h"
 #include "fs/base/explain.h"
 
@@ -41,17 +42,11 @@ static Request *stand_in_request(const struct proposal *p)
  * asked, it returns true. */
 static bool has_applied(const struct live_brokers *r, int32_t id, const struct config_def *def)
 {
-    g_autofree char *path = g_strdup_printf("/config/brokers/%d", id);
-    g_autoptr(Bytes) own_data = lookup_data(r->mirror, path);
-    g_autoptr(Bytes) shared_data = lookup_data(r->mirror, "/config/brokers/" ENTITY_DEFAULT);
-    g_autoptr(GHashTable) own = config_pairs(own_data), shared = config_pairs(shared_data);
+    g_autofree char *dynamic = fallback_dynamic(r->mirror, id, def->name);
     g_autoptr(GHashTable) effective = config_pairs(NULL), in_file = config_pairs(NULL);
     if (read_settings(r, id, (const char *[]){def->name, NULL}, effective, in_file, NULL) != 0)
         return true;
-    GHashTable *levels[] = {own, shared, in_file};
-    const char *expected = NULL;
-    for (size_t i = 0; !expected && i < G_N_ELEMENTS(levels); i++)
-        expected = g_hash_table_lookup(levels[i], def->name);
+    const char *expected = dynamic ? dynamic : g_hash_table_lookup(in_file, def->name);
     return g_strcmp0(g_hash_table_lookup(effective, def->name), expected ? expected : def->value) == 0;
 }
 

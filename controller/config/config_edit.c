@@ -65,6 +65,12 @@ GHashTable *config_pairs(const struct bytes *stored)
     return pairs;
 }
 
+GHashTable *config_pairs_at(struct mirror *m, const char *path)
+{
+    g_autoptr(Bytes) data = lookup_data(m, path);
+    return config_pairs(data);
+}
+
 GPtrArray *config_changed_keys(GHashTable *before, GHashTable *after)
 {
     g_autoptr(GHashTable) changed = g_hash_table_new(g_str_hash, g_str_equal);

@@ -47,6 +47,8 @@ const struct credential *config_credential(const struct alter_config *op, const 
 /* The pairs (char* -> char*) of a node's data, which may be NULL. A value that is not a string is read as its JSON
  * text, so that the guard also protects a document that needs repair. */
 GHashTable *config_pairs(const struct bytes *stored);
+/* Returns the pairs of the node at `path`. There are none if the node is missing or cannot be read. */
+GHashTable *config_pairs_at(struct mirror *m, const char *path);
 /* Returns whether the data is null, empty, or a version 1 document with string values. */
 bool config_is_well_formed(const struct bytes *stored);
 /* The sorted keys whose values differ. */

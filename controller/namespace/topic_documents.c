@@ -130,8 +130,7 @@ static void drop_throttled_replicas(const struct admin *a, const char *topic, GA
         if (!g_strv_contains(throttle_list_keys, edit->key))
             continue;
         g_autofree char *path = g_strconcat("/config/topics/", topic, NULL);
-        g_autoptr(Bytes) stored = lookup_data(a->mirror, path);
-        g_autoptr(GHashTable) pairs = config_pairs(stored);
+        g_autoptr(GHashTable) pairs = config_pairs_at(a->mirror, path);
         if (g_strcmp0(g_hash_table_lookup(pairs, edit->key), edit->value) != 0)
             plan_warn(plan, "%s: this file ignores %s. To set it, write to %s", topic, edit->key, path + 1);
         g_array_remove_index(config, i);

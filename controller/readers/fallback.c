@@ -6,12 +6,6 @@
 #include "controller/readers/settings.h"
 #include "fs/base/explain.h"
 
-static GHashTable *dynamic_level(struct mirror *m, const char *path)
-{
-    g_autoptr(Bytes) data = lookup_data(m, path);
-    return config_pairs(data);
-}
-
 /* A key's first synonym that is set decides its value. So the value is unknown if the broker omits an earlier one. */
 static int check_all_told(
         struct query *q, const struct config_def *def, int32_t broker, GHashTable *running, char **ret_why)
@@ -41,11 +35,11 @@ void fallback_read(
         ret->never_told = err == EOPNOTSUPP;
     }
     if (told || tree_unreadable(q->tree, own, "settings", NULL) == 0) {
-        ret->levels[LEVEL_OWN] = dynamic_level(q->tree, own);
-        ret->levels[LEVEL_DEFAULT] = dynamic_level(q->tree, "/config/brokers/" ENTITY_DEFAULT);
+        ret->levels[FROM_OWN] = config_pairs_at(q->tree, own);
+        ret->levels[FROM_DEFAULT] = config_pairs_at(q->tree, "/config/brokers/" ENTITY_DEFAULT);
     }
     if (told) {
-        ret->levels[LEVEL_FILE] = g_steal_pointer(&in_file);
+        ret->levels[FROM_FILE] = g_steal_pointer(&in_file);
         ret->running = g_steal_pointer(&running);
     }
 }
@@ -84,14 +78,27 @@ char *fallback_stored(const struct fallback *f, enum settings_level first)
 
 char *fallback_running(const struct fallback *f)
 {
-    return f->running ? value_in(f->running, f->def) ?: g_strdup(f->def->value) : NULL;
+    return f->running ? fallback_of_settings(f->running, f->def) : NULL;
 }
 
-void fallback_add_hosts(GArray *brokers, struct mirror *m, const char *topic)
+char *fallback_of_settings(GHashTable *settings, const struct config_def *def)
+{
+    return value_in(settings, def) ?: g_strdup(def->value);
+}
+
+char *fallback_dynamic(struct mirror *m, int32_t broker, const char *key)
+{
+    g_autofree char *path = g_strdup_printf("/config/brokers/%d", broker);
+    g_autoptr(GHashTable) own = config_pairs_at(m, path), all = config_pairs_at(m, "/config/brokers/" ENTITY_DEFAULT);
+    return g_strdup(g_hash_table_lookup(own, key) ?: g_hash_table_lookup(all, key));
+}
+
+void fallback_add_hosts(GHashTable *brokers, struct mirror *m, const char *topic)
 {
     g_autoptr(TopicAssignment) t = topic_assignment_read(m, topic, NULL);
     for (guint i = 0; t && i < t->partitions->len; i++) {
         const struct broker_ids *ids = g_array_index(t->partitions, struct partition_assignment, i).replicas;
-        g_array_append_vals(brokers, ids->id, ids->n);
+        for (uint32_t k = 0; k < ids->n; k++)
+            g_hash_table_add(brokers, GINT_TO_POINTER(ids->id[k]));
     }
 }

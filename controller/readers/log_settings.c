@@ -72,8 +72,7 @@ static void read_hosted(struct query *q, const struct inventory *v)
 {
     const struct brokers_port *brokers = q->readers->config.brokers;
     WIRE_FOREACH (t, v->topics) {
-        g_autoptr(Bytes) data = lookup_data(q->tree, query_format(q, "/config/topics/%s", t->name));
-        g_autoptr(GHashTable) overrides = config_pairs(data);
+        g_autoptr(GHashTable) overrides = config_pairs_at(q->tree, query_format(q, "/config/topics/%s", t->name));
         t->settings.were_requested = t->settings.are_known = true;
         t->settings.is_compacted = compacts(g_hash_table_lookup(overrides, CLEANUP_POLICY));
     }

@@ -4,6 +4,7 @@
 #include <string.h>
 #include "controller/config/config_edit.h"
 #include "controller/config/manager.h"
+#include "controller/readers/fallback.h"
 #include "controller/readers/live.h"
 #include "controller/readers/log_settings.h"
 #include "controller/readers/settings.h"
@@ -153,55 +154,58 @@ static int read_error(struct mirror *tree, const char *path)
     return is_placeholder_of_dump ? EACCES : 0;
 }
 
-/* Returns UNKNOWN if the config does not set the key. */
-static int32_t stored_value(struct query *q, const char *path)
+static void require_readable(struct query *q, const char *path)
 {
     int err = read_error(q->tree, path);
     if (err != 0)
         query_fail(q, err, "it depends on a node that cannot be read: %s", path);
-    g_autoptr(Bytes) data = lookup_data(q->tree, path);
-    g_autoptr(GHashTable) config = config_pairs(data);
-    return parse_min_isr(g_hash_table_lookup(config, MIN_ISR));
+}
+
+static int32_t value_in(GHashTable *settings)
+{
+    return parse_min_isr(settings ? g_hash_table_lookup(settings, MIN_ISR) : NULL);
 }
 
 struct defaults {
+    const struct config_def *def;
     GHashTable *values; /* broker -> its default */
-    GHashTable *untold; /* broker -> why it has not told its default */
-    int32_t in_file;    /* the highest value in a properties file, or else Kafka's default */
+    int32_t in_file;    /* the highest value of the brokers' properties files; UNKNOWN if none has told its own */
     const char *why_assumed;
 };
 
-static void ask_for_defaults(struct query *q, const GArray *brokers, struct defaults *d)
+static int32_t highest_in_files(struct query *q, const struct config_def *def, const GArray *brokers)
 {
+    int32_t highest = UNKNOWN;
     settings_ask(q, brokers);
     for (guint k = 0; q->reader && k < brokers->len; k++) {
-        int32_t id = g_array_index(brokers, int32_t, k);
-        g_autoptr(GHashTable) effective = config_pairs(NULL), in_file = config_pairs(NULL);
-        g_autofree char *why = NULL;
-        settings_describe(q, id, min_isr_keys, effective, in_file, &why);
-        int32_t value = parse_min_isr(g_hash_table_lookup(effective, MIN_ISR));
-        d->in_file = MAX(d->in_file, parse_min_isr(g_hash_table_lookup(in_file, MIN_ISR)));
-        if (value != UNKNOWN)
-            g_hash_table_insert(d->values, GINT_TO_POINTER(id), GINT_TO_POINTER(value));
-        else
-            g_hash_table_insert(d->untold, GINT_TO_POINTER(id),
-                    (char *)query_format(q, "broker %d: %s", id, why ? why : "it does not report this setting"));
+        __attribute__((cleanup(fallback_clear))) struct fallback f;
+        fallback_read(q, def, g_array_index(brokers, int32_t, k), NULL, &f);
+        if (value_in(f.running) != UNKNOWN)
+            highest = MAX(highest, MAX(value_in(f.levels[FROM_FILE]), 1));
     }
+    return highest;
 }
 
+/* Returns the default that the broker uses. If it does not tell that, its dynamic configs decide, and then the other
+ * brokers' properties files. */
 static int32_t default_of(struct query *q, struct defaults *d, int32_t broker)
 {
     int32_t value = GPOINTER_TO_INT(g_hash_table_lookup(d->values, GINT_TO_POINTER(broker)));
     if (value > 0)
         return value;
-    d->why_assumed = g_hash_table_lookup(d->untold, GINT_TO_POINTER(broker));
-    if (!d->why_assumed)
-        d->why_assumed = "no broker is running";
-    value = stored_value(q, query_format(q, "/config/brokers/%d", broker));
+    __attribute__((cleanup(fallback_clear))) struct fallback f;
+    bool runs = q->reader && lookup_is_registered(q->tree, broker);
+    fallback_read(q, d->def, broker, runs ? NULL : "it is not running", &f);
+    value = value_in(f.running);
     if (value == UNKNOWN)
-        value = stored_value(q, "/config/brokers/<default>");
-    if (value == UNKNOWN)
-        value = d->in_file;
+        d->why_assumed = runs ? query_format(q, "broker %d: %s", broker, f.why ?: "it does not report this setting")
+                              : "no broker is running";
+    const char *paths[] = {query_format(q, "/config/brokers/%d", broker), "/config/brokers/" ENTITY_DEFAULT};
+    for (enum settings_level level = FROM_OWN; level < FROM_FILE && value == UNKNOWN; level++) {
+        require_readable(q, paths[level]);
+        value = value_in(f.levels[level]);
+    }
+    value = value != UNKNOWN ? value : MAX(d->in_file, 1);
     g_hash_table_insert(d->values, GINT_TO_POINTER(broker), GINT_TO_POINTER(value));
     return value;
 }
@@ -209,21 +213,23 @@ static int32_t default_of(struct query *q, struct defaults *d, int32_t broker)
 static int32_t override_of(struct query *q, const char *topic)
 {
     g_autofree char *path = path_join("/config/topics", topic);
-    int32_t value = stored_value(q, path);
+    g_autoptr(GHashTable) config = config_pairs_at(q->tree, path);
+    require_readable(q, path);
     if (!q->reader && !mirror_exists(q->tree, path) && mirror_exists(q->tree, DIALECT_ORIGIN))
         query_fail(q, EOPNOTSUPP, "it depends on a node that cannot be read: the dump has left out %s", path);
-    return value;
+    return value_in(config);
 }
 
 /* DescribeConfigs for the topics would tell no more, because a broker answers it from ZooKeeper. */
 const char *tree_min_isr(struct query *q, struct inventory *v)
 {
     g_autoptr(GArray) brokers = lookup_brokers(q->tree);
-    g_autoptr(GHashTable) values = g_hash_table_new(NULL, NULL), untold = g_hash_table_new(NULL, NULL);
-    struct defaults d = {.values = values, .untold = untold, .in_file = 1};
+    g_autoptr(GHashTable) values = g_hash_table_new(NULL, NULL);
+    const struct dialect dialect = dialect_of(q->tree);
+    const struct config_def *def = config_def_find(config_release(&dialect)->topic, MIN_ISR);
+    struct defaults d = {def, values, highest_in_files(q, def, brokers), NULL};
     int32_t stand_in = brokers->len > 0 ? g_array_index(brokers, int32_t, 0) : -1;
-    ask_for_defaults(q, brokers, &d);
-    bool has_any = g_hash_table_size(values) > 0;
+    bool has_any = d.in_file != UNKNOWN;
     WIRE_FOREACH (t, v->topics) {
         int32_t own = topic_lacks_min_isr(t) ? override_of(q, t->name) : UNKNOWN;
         WIRE_FOREACH (p, t->partitions) {

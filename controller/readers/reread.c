@@ -143,10 +143,9 @@ static void add_stored_overrides(struct mirror *tree, const GPtrArray *topics, G
 {
     for (guint i = 0; i < topics->len; i++) {
         g_autofree char *path = path_join("/config/topics", topics->pdata[i]);
-        g_autoptr(Bytes) data = lookup_data(tree, path);
         bool is_first_gap = g_hash_table_size(all) == i;
         if (tree_unreadable(tree, path, "topic configs", is_first_gap ? ret_why : NULL) == 0)
-            g_hash_table_replace(all, g_strdup(topics->pdata[i]), config_pairs(data));
+            g_hash_table_replace(all, g_strdup(topics->pdata[i]), config_pairs_at(tree, path));
     }
 }
 

@@ -4,6 +4,7 @@
 #include "controller/config/dynamic_broker.h"
 #include "controller/config/requirements.h"
 #include "controller/kafka/dialect.h"
+#include "controller/readers/fallback.h"
 #include "controller/readers/reread.h"
 #include "controller/readers/settings.h"
 
@@ -73,10 +74,8 @@ static bool read_active_controller(struct query *q, struct unclean_default *ret)
 /* Reads the value from the znodes, because a broker applies a change only a moment after it is written. */
 static bool is_on_in_znodes(struct mirror *m, int32_t broker)
 {
-    g_autofree char *path = g_strdup_printf("/config/brokers/%d", broker);
-    g_autoptr(Bytes) own_data = lookup_data(m, path), shared_data = lookup_data(m, "/config/brokers/" ENTITY_DEFAULT);
-    g_autoptr(GHashTable) own = config_pairs(own_data), shared = config_pairs(shared_data);
-    return requirements_is_true(g_hash_table_contains(own, UNCLEAN) ? own : shared, UNCLEAN);
+    g_autofree char *value = fallback_dynamic(m, broker, UNCLEAN);
+    return value && g_ascii_strcasecmp(g_strstrip(value), "true") == 0;
 }
 
 void unclean_default_read(struct query *q, struct unclean_default *ret)

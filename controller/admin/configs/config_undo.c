@@ -46,8 +46,7 @@ static void require_same_fallback(GString *condition, struct mirror *m, const st
     for (guint i = 0; broker_key && i <= n; i++) {
         g_autofree char *path = i < n ? g_strdup_printf("/config/brokers/%d", g_array_index(brokers, int32_t, i))
                                       : g_strdup("/config/brokers/" ENTITY_DEFAULT);
-        g_autoptr(Bytes) data = lookup_data(m, path);
-        g_autoptr(GHashTable) pairs = config_pairs(data);
+        g_autoptr(GHashTable) pairs = config_pairs_at(m, path);
         if (strcmp(path, u->path) != 0)
             require_pair(condition, path + 1, broker_key, g_hash_table_lookup(pairs, broker_key));
     }

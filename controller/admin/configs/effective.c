@@ -102,7 +102,7 @@ static enum settings_level changed_level(const struct effective *e, int32_t brok
     int32_t id;
     if (!e->changed || e->changed->kind != ENTITY_BROKER)
         return N_LEVELS;
-    return !path_number(e->changed->name, &id) ? LEVEL_DEFAULT : id == broker ? LEVEL_OWN : N_LEVELS;
+    return !path_number(e->changed->name, &id) ? FROM_DEFAULT : id == broker ? FROM_OWN : N_LEVELS;
 }
 
 static void read_inherited(struct effective *e, const struct config_def *def, int32_t broker, struct inherited *ret)
@@ -120,13 +120,13 @@ static void read_inherited(struct effective *e, const struct config_def *def, in
         return;
     }
     fallback_read(e->admin->write->query, def, broker, g_hash_table_lookup(e->silent, GINT_TO_POINTER(broker)), &f);
-    ret->stored = fallback_stored(&f, LEVEL_OWN);
+    ret->stored = fallback_stored(&f, FROM_OWN);
     ret->running = fallback_running(&f) ?: g_strdup(ret->stored);
     if (level != N_LEVELS) {
         g_clear_pointer(&f.levels[level], g_hash_table_unref);
         f.levels[level] = g_hash_table_ref(e->after);
     }
-    ret->then = fallback_stored(&f, LEVEL_OWN);
+    ret->then = fallback_stored(&f, FROM_OWN);
     ret->changes &= !ret->then || g_strcmp0(ret->stored, ret->then) != 0;
     if (f.why) {
         g_autofree char *prefix = g_strdup_printf("broker %d has not told its settings: ", broker);
@@ -211,10 +211,9 @@ static GHashTable *read_overrides(struct effective *e, const char *topic)
         return told ? g_hash_table_ref(told) : NULL;
     }
     g_autofree char *path = path_join("/config/topics", topic), *why = NULL;
-    g_autoptr(Bytes) data = lookup_data(e->admin->mirror, path);
     int err = tree_unreadable(e->admin->mirror, path, "topic configs", &why);
     note_unknown(e, why);
-    return err == 0 ? config_pairs(data) : NULL;
+    return err == 0 ? config_pairs_at(e->admin->mirror, path) : NULL;
 }
 
 static struct topic *find_topic(struct effective *e, const char *name)
@@ -230,13 +229,9 @@ static struct topic *find_topic(struct effective *e, const char *name)
     t->before = read_overrides(e, name);
     t->after = t->before ? g_hash_table_ref(written ? e->after : t->before) : NULL;
 
-    g_autoptr(GArray) hosts = g_array_new(FALSE, FALSE, sizeof(int32_t));
+    g_autoptr(GHashTable) hosts = g_hash_table_new(NULL, NULL);
     fallback_add_hosts(hosts, m, name);
-    g_array_sort(hosts, id_compare);
-    t->hosts = hosts->len > 0 ? g_array_new(FALSE, FALSE, sizeof(int32_t)) : lookup_brokers(m);
-    for (guint i = 0; i < hosts->len; i++)
-        if (i == 0 || g_array_index(hosts, int32_t, i) != g_array_index(hosts, int32_t, i - 1))
-            g_array_append_val(t->hosts, g_array_index(hosts, int32_t, i));
+    t->hosts = g_hash_table_size(hosts) > 0 ? ids_sorted_keys(hosts) : lookup_brokers(m);
     return t;
 }
 

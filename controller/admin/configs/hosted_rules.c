@@ -7,16 +7,11 @@
 #include "controller/config/topic_config.h"
 #include "controller/kafka/dialect.h"
 #include "controller/kafka/lookup.h"
+#include "controller/readers/fallback.h"
 #include "fs/base/explain.h"
+#include "fs/tree/path.h"
 
 static const char remote_key[] = "remote.storage.enable";
-
-static GHashTable *stored_pairs(const struct admin *a, const char *type, const char *name)
-{
-    g_autofree char *path = g_strdup_printf("/config/%s/%s", type, name);
-    g_autoptr(Bytes) data = lookup_data(a->mirror, path);
-    return config_pairs(data);
-}
 
 /* Refuses a negative quota, as Kafka's ZkAdminManager.alterClientQuotas does. */
 static int check_quotas(const struct entity_update *u, char **ret_why)
@@ -40,30 +35,21 @@ static bool has_tiered_storage(const struct admin *a, int32_t broker)
     bool found = enabled && g_ascii_strcasecmp(g_strstrip(enabled), "true") == 0;
     g_autoptr(GPtrArray) topics = found ? NULL : mirror_children(a->mirror, "/config/topics");
     for (guint i = 0; !found && topics && i < topics->len; i++) {
-        g_autoptr(GHashTable) config = stored_pairs(a, "topics", topics->pdata[i]);
+        g_autofree char *path = path_join("/config/topics", topics->pdata[i]);
+        g_autoptr(GHashTable) config = config_pairs_at(a->mirror, path);
         found = requirements_is_true(config, remote_key);
     }
     return found;
 }
 
-/* Returns the broker's default for a topic key, in the unit of that key, or NULL if there is none. */
+/* Returns the broker's default for a topic key, in the unit of that key, or NULL if there is none. It reads the
+ * properties file instead of asking the broker, which may be down. */
 static char *broker_value(const struct admin *a, int32_t broker, const struct config_def *def)
 {
-    g_autofree char *id = g_strdup_printf("%d", broker);
-    g_autoptr(GHashTable) own = stored_pairs(a, "brokers", id), all = stored_pairs(a, "brokers", ENTITY_DEFAULT);
-    const char *key = def->synonyms[0].key, *dynamic = g_hash_table_lookup(own, key);
-    dynamic = dynamic ? dynamic : g_hash_table_lookup(all, key);
-    for (const struct config_synonym *s = def->synonyms; s->key; s++) {
-        char *text = dynamic ? g_strdup(dynamic) : a->brokers.file_value(a->brokers.ctx, broker, s->key);
-        int64_t n;
-        if (!text)
-            continue;
-        if (s == def->synonyms || !java_parse_long(text, &n))
-            return text;
-        g_free(text);
-        return g_strdup_printf("%" G_GINT64_FORMAT, n < 0 ? -1 : MIN(n, INT32_MAX) * s->factor);
-    }
-    return g_strdup(def->value);
+    g_autoptr(GHashTable) in_file = config_pairs(NULL);
+    for (const struct config_synonym *s = def->synonyms; s->key; s++)
+        g_hash_table_insert(in_file, g_strdup(s->key), a->brokers.file_value(a->brokers.ctx, broker, s->key));
+    return fallback_dynamic(a->mirror, broker, def->synonyms->key) ?: fallback_of_settings(in_file, def);
 }
 
 /* Returns why the topic's keys conflict, or NULL. The broker supplies the values that the topic does not set. */

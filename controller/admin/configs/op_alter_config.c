@@ -524,8 +524,7 @@ struct awaited_update {
 bool config_is_shown(const struct admin *a, const struct entity_update *u, GHashTable *unshown, struct plan *plan)
 {
     find_unshown_keys(a, u, unshown, plan);
-    g_autoptr(Bytes) data = lookup_data(a->mirror, u->path);
-    g_autoptr(GHashTable) now = config_pairs(data);
+    g_autoptr(GHashTable) now = config_pairs_at(a->mirror, u->path);
     g_autoptr(GPtrArray) keys = config_changed_keys(u->before, u->after);
     for (guint i = 0; i < keys->len; i++) {
         const char *key = keys->pdata[i], *old = g_hash_table_lookup(u->before, key);

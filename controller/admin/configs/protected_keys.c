@@ -103,7 +103,7 @@ static char *add_fallbacks(const struct admin *a, const struct config_entity *e,
     __attribute__((cleanup(fallback_clear))) struct fallback f;
     bool of_topic = e->kind == ENTITY_TOPIC, of_default = !of_topic && strcmp(e->name, ENTITY_DEFAULT) == 0;
     fallback_read(a->write->query, definition(e, k), broker, NULL, &f);
-    char *stored = fallback_stored(&f, of_topic ? LEVEL_OWN : of_default ? LEVEL_FILE : LEVEL_DEFAULT);
+    char *stored = fallback_stored(&f, of_topic ? FROM_OWN : of_default ? FROM_FILE : FROM_DEFAULT);
     if (!stored)
         return g_strdup_printf("its fallback value on broker %d is unknown (%s)", broker, f.why);
     g_ptr_array_add(values, stored);
@@ -112,22 +112,22 @@ static char *add_fallbacks(const struct admin *a, const struct config_entity *e,
     return NULL;
 }
 
-/* Returns the ids of the brokers that the entity's config applies to. They are sorted, and may repeat. */
+/* Returns the sorted ids of the brokers that the entity's config applies to. */
 static GArray *affected_brokers(struct mirror *m, const struct config_entity *e)
 {
-    GArray *brokers = lookup_brokers(m);
-    if (e->kind == ENTITY_TOPIC) {
+    g_autoptr(GHashTable) brokers = g_hash_table_new(NULL, NULL);
+    g_autoptr(GArray) running = lookup_brokers(m);
+    bool of_topic = e->kind == ENTITY_TOPIC, of_default = !of_topic && strcmp(e->name, ENTITY_DEFAULT) == 0;
+    g_autoptr(GPtrArray) topics = of_default ? mirror_children(m, "/brokers/topics") : NULL;
+    for (guint i = 0; (of_topic || of_default) && i < running->len; i++)
+        g_hash_table_add(brokers, GINT_TO_POINTER(g_array_index(running, int32_t, i)));
+    for (guint i = 0; topics && i < topics->len; i++)
+        fallback_add_hosts(brokers, m, topics->pdata[i]);
+    if (of_topic)
         fallback_add_hosts(brokers, m, e->name);
-    } else if (strcmp(e->name, ENTITY_DEFAULT) == 0) {
-        g_autoptr(GPtrArray) topics = mirror_children(m, "/brokers/topics");
-        for (guint i = 0; topics && i < topics->len; i++)
-            fallback_add_hosts(brokers, m, topics->pdata[i]);
-    } else {
-        g_array_set_size(brokers, 1);
-        g_array_index(brokers, int32_t, 0) = (int32_t)g_ascii_strtoll(e->name, NULL, 10);
-    }
-    g_array_sort(brokers, id_compare);
-    return brokers;
+    else if (!of_default)
+        g_hash_table_add(brokers, GINT_TO_POINTER((int32_t)g_ascii_strtoll(e->name, NULL, 10)));
+    return ids_sorted_keys(brokers);
 }
 
 /* Adds every value that the key may have without the override. Returns NULL, or the reason why some are unknown. */
@@ -143,12 +143,10 @@ static char *find_fallbacks(
                 a->write->query, "/config/brokers", "/config/brokers/" ENTITY_DEFAULT, "broker defaults", &unread) != 0)
         return g_strdup_printf("its fallback value is unknown (%s)", unread);
     g_autoptr(GArray) brokers = affected_brokers(a->mirror, e);
-    const int32_t *id = (const int32_t *)brokers->data;
     settings_ask(a->write->query, brokers);
     char *why = brokers->len == 0 ? g_strdup("its fallback value is unknown (no broker is registered)") : NULL;
     for (guint i = 0; !why && i < brokers->len; i++)
-        if (i == 0 || id[i] != id[i - 1])
-            why = add_fallbacks(a, e, k, id[i], values);
+        why = add_fallbacks(a, e, k, g_array_index(brokers, int32_t, i), values);
     __attribute__((cleanup(unclean_default_clear))) struct unclean_default of_controllers = {0};
     if (!why && e->kind == ENTITY_TOPIC && strcmp(k->name, UNCLEAN) == 0)
         unclean_default_read(a->write->query, &of_controllers);

@@ -53,8 +53,7 @@ struct shortfall {
 static bool has_own_minimum(struct mirror *m, int32_t broker)
 {
     g_autofree char *path = g_strdup_printf("/config/brokers/%d", broker);
-    g_autoptr(Bytes) data = lookup_data(m, path);
-    g_autoptr(GHashTable) config = config_pairs(data);
+    g_autoptr(GHashTable) config = config_pairs_at(m, path);
     return g_hash_table_contains(config, MIN_ISR);
 }
 
@@ -73,7 +72,7 @@ static int64_t read_minimum(const struct admin *a, const struct entity_update *u
         return number_of(value);
     __attribute__((cleanup(fallback_clear))) struct fallback f;
     fallback_read(a->write->query, config_def_find(config_release(&a->dialect)->topic, MIN_ISR), leader, NULL, &f);
-    g_autofree char *fallback = fallback_stored(&f, of_topic ? LEVEL_OWN : of_default ? LEVEL_FILE : LEVEL_DEFAULT);
+    g_autofree char *fallback = fallback_stored(&f, of_topic ? FROM_OWN : of_default ? FROM_FILE : FROM_DEFAULT);
     return number_of(fallback);
 }
 
@@ -119,16 +118,13 @@ static Request *ping_once(struct write_context *w, int32_t broker)
  * broker responds, none counts as silent, because the fault is more likely on this host. */
 static void find_silent_brokers(const struct minimum_check *c, const GPtrArray *topics)
 {
-    g_autoptr(GArray) hosts = g_array_new(FALSE, FALSE, sizeof(int32_t));
-    g_autoptr(GHashTable) brokers = g_hash_table_new(NULL, NULL);
+    g_autoptr(GHashTable) hosts = g_hash_table_new(NULL, NULL);
     for (guint i = 0; i < topics->len; i++)
         fallback_add_hosts(hosts, c->admin->mirror, topics->pdata[i]);
+    g_autoptr(GArray) ids = ids_sorted_keys(hosts);
     g_autoptr(GPtrArray) pings = g_ptr_array_new();
-    for (guint i = 0; c->admin->write->query->kind.remote_brokers && i < hosts->len; i++) {
-        int32_t id = g_array_index(hosts, int32_t, i);
-        if (g_hash_table_add(brokers, GINT_TO_POINTER(id)))
-            g_ptr_array_add(pings, ping_once(c->admin->write, id));
-    }
+    for (guint i = 0; c->admin->write->query->kind.remote_brokers && i < ids->len; i++)
+        g_ptr_array_add(pings, ping_once(c->admin->write, g_array_index(ids, int32_t, i)));
     brokers_find_silent(pings, c->silent);
     if (g_hash_table_size(c->silent) == pings->len)
         g_hash_table_remove_all(c->silent);

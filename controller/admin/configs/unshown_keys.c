@@ -37,8 +37,7 @@ static void check_brokers(const struct admin *a, const GPtrArray *keys, GHashTab
 
 void find_unshown_keys(const struct admin *a, const struct entity_update *u, GHashTable *unshown, struct plan *plan)
 {
-    g_autoptr(Bytes) data = lookup_data(a->mirror, u->path);
-    g_autoptr(GHashTable) shown = config_pairs(data);
+    g_autoptr(GHashTable) shown = config_pairs_at(a->mirror, u->path);
     g_autoptr(GPtrArray) keys = text_sorted_keys(u->after);
     for (guint i = keys->len; i-- > 0;)
         if (g_hash_table_contains(shown, keys->pdata[i]) || g_hash_table_contains(unshown, keys->pdata[i]))

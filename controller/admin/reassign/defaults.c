@@ -70,7 +70,7 @@ static GHashTable *read_defaults(const struct admin *a, const struct batch *b, s
         }
         struct defaults *d = g_new(struct defaults, 1);
         for (size_t k = 0; k < N_PROTECTED_KEYS; k++)
-            d->values[k] = fallback_running(&(struct fallback){.def = config_def_of(a, k), .running = s->effective});
+            d->values[k] = fallback_of_settings(s->effective, config_def_of(a, k));
         g_hash_table_insert(all, GINT_TO_POINTER(s->id), d);
     }
     return all;

@@ -61,8 +61,7 @@ static bool was_prepared(struct prepared_configs *p, const char *topic, const ch
 static GString *harmful_values(const struct admin *a, const char *topic, const char *path)
 {
     __attribute__((cleanup(config_entity_clear))) struct config_entity entity = {0};
-    g_autoptr(Bytes) stored = lookup_data(a->mirror, path);
-    g_autoptr(GHashTable) pairs = config_pairs(stored);
+    g_autoptr(GHashTable) pairs = config_pairs_at(a->mirror, path);
     g_autofree char *why = NULL;
     GString *text = g_string_new(NULL);
     if (config_entity_parse(&a->dialect, path + strlen("/config/"), &entity, &why) < 0)

@@ -81,8 +81,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         warn_of_new_topic_minimum(a, c->op, c->config.after, plan);
     if (!a->as_live || plan->type != PLAN_TXN)
         return;
-    g_autoptr(Bytes) stored = lookup_data(a->mirror, c->config.op->path);
-    g_autoptr(GHashTable) inherited = config_pairs(stored);
+    g_autoptr(GHashTable) inherited = config_pairs_at(a->mirror, c->config.op->path);
     topic_warn_of_unregistered(a, c->op->assignment, 0, plan);
     if (g_hash_table_size(inherited) > 0)
         plan_warn(plan, "the configuration that was already in config/topics/%s %s", topic,

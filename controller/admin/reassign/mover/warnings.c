@@ -32,8 +32,7 @@ static GHashTable *read_rates(struct query *q, GHashTable *brokers, GHashTable *
         int32_t id = g_array_index(ids, int32_t, i);
         g_autofree char *path = g_strdup_printf("/config/brokers/%d", id);
         bool is_stale = q->kind.polled && (!lookup_is_registered(q->tree, id) || query_reread(q, path, NULL) != 0);
-        g_autoptr(Bytes) data = lookup_data(q->tree, path);
-        g_autoptr(GHashTable) config = config_pairs(data);
+        g_autoptr(GHashTable) config = config_pairs_at(q->tree, path);
         if (is_stale || tree_unreadable(q->tree, path, "configuration", NULL) != 0) {
             add_broker(by_rate, UNKNOWN_RATE, id);
             continue;
