@@ -11,7 +11,7 @@ libadmin = static_library('kafka_admin', files(
     'confirm/confirm.c', 'confirm/held_writes.c', 'confirm/limits.c', 'confirm/review.c',
     'groups/group_change.c', 'groups/op_delete_group.c', 'groups/op_set_offsets.c',
     'reassign/cordons.c', 'reassign/defaults.c', 'reassign/guards.c', 'reassign/keepers.c', 'reassign/log_dirs.c',
-    'reassign/moves.c', 'reassign/op_reassign.c', 'reassign/op_set_max_moves.c', 'reassign/op_set_throttle.c',
+    'reassign/moves.c', 'reassign/op_reassign.c', 'reassign/op_set_limit.c',
     'reassign/pacing.c', 'reassign/requests.c', 'reassign/review.c', 'reassign/space.c', 'reassign/totals.c',
     'reassign/mover/config_writer.c', 'reassign/mover/mover.c', 'reassign/mover/progress.c', 'reassign/mover/steps.c',
     'reassign/mover/throttling.c', 'reassign/mover/unmount.c', 'reassign/mover/warnings.c',
