@@ -48,6 +48,17 @@ void write_prepare_connections(const struct admin *a)
         query_prepare_brokers(w->query);
 }
 
+void write_warn_of_loss(const struct admin *a, struct plan *plan, const char *fmt, ...)
+{
+    va_list args;
+    va_start(args, fmt);
+    g_autofree char *text = g_strdup_vprintf(fmt, args);
+    va_end(args);
+    plan_warn(plan, "%s", text);
+    if (a->write->review)
+        review_loss(a->write->review, "%s", text);
+}
+
 void write_end(struct write_context *w)
 {
     query_clear(w->query);

@@ -42,4 +42,6 @@ void write_await(const struct admin *a, const char *path, const char *name);
 /* On kafka://, starts to open the connection that will carry the change, so that connecting overlaps with the reads. It
  * does not wait. */
 void write_prepare_connections(const struct admin *a);
+/* Warns of something that the write can lose. If the write has a review, the warning also counts as a loss there. */
+void write_warn_of_loss(const struct admin *a, struct plan *plan, const char *fmt, ...) G_GNUC_PRINTF(3, 4);
 void write_end(struct write_context *w);

@@ -61,20 +61,17 @@ static bool may_hide_offline_partitions(const struct admin *a)
 
 static void warn_of_cleared_leaders(const struct admin *a, const char *partitions, struct plan *plan)
 {
-    g_autofree char *text =
-            g_strdup_printf("a change of " MIN_ISR " clears the eligible leader replicas of %s. Such a partition "
-                            "stays offline when its brokers return, until an unclean election, which can lose messages",
-                    partitions);
-    plan_warn(plan, "%s", text);
-    if (a->write->review)
-        review_loss(a->write->review, "%s", text);
+    write_warn_of_loss(a, plan,
+            "a change of " MIN_ISR " clears the eligible leader replicas of %s. Such a partition "
+            "stays offline when its brokers return, until an unclean election, which can lose messages",
+            partitions);
 }
 
 static void warn_of_partitions(const struct admin *a, const GPtrArray *names, struct plan *plan)
 {
     g_autofree char *list = review_partitions(names, REVIEW_MAX_PARTITIONS);
     g_autofree char *text = g_strdup_printf("the offline partition%s %s", names->len == 1 ? "" : "s", list);
-    for (guint i = 0; a->write->review && i < names->len; i++) {
+    for (guint i = 0; i < names->len; i++) {
         g_autofree char *term = g_strdup_printf("whether %s is offline", (char *)names->pdata[i]);
         review_bind(a->write->review, term, "yes");
     }

@@ -26,12 +26,6 @@ static bool changes_key(const struct entity_update *u, const char *key)
     return g_strcmp0(value, g_hash_table_lookup(u->before, key)) != 0 && (value || !u->op->validate_only);
 }
 
-static void note_warning_in_review(const struct admin *a, const char *term)
-{
-    if (a->write->review)
-        review_bind(a->write->review, term, "yes");
-}
-
 /* ---- min.insync.replicas ---- */
 
 struct minimum_check {
@@ -171,7 +165,7 @@ static void warn_of_shortfalls(const struct minimum_check *c, bool has_all, stru
             continue;
         g_autofree char *term = g_strdup_printf("whether %s-%d has enough %sreplicas for its producers", s->topic,
                 s->partition, has_all ? "" : "in-sync ");
-        note_warning_in_review(c->admin, term);
+        review_bind(c->admin->write->review, term, "yes");
         minimum = MAX(minimum, s->minimum);
         g_ptr_array_add(names, partition_name(s->topic, s->partition));
     }
@@ -349,7 +343,7 @@ static void check_cordon(const struct admin *a, const struct entity_update *u, s
         admin_default_replication_factor(a, &factor, NULL);
     if (open < 0 || open >= factor)
         return;
-    note_warning_in_review(a, "whether enough brokers take new replicas");
+    review_bind(a->write->review, "whether enough brokers take new replicas", "yes");
     if (open == 0)
         plan_warn(plan, "every running broker is now cordoned, so nobody can create a topic or add a partition");
     else

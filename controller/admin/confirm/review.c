@@ -46,6 +46,8 @@ void review_claim(struct review *r, const char *entity, const char *key)
 void review_bind(struct review *r, const char *name, const char *fmt, ...)
 {
     va_list args;
+    if (!r)
+        return;
     va_start(args, fmt);
     g_autofree char *fact = g_strdup_vprintf(fmt, args);
     va_end(args);

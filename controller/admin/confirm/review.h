@@ -54,7 +54,7 @@ void review_clear(struct review *r);
  * entity. */
 void review_claim(struct review *r, const char *entity, const char *key);
 /* Adds a fact to the term `name`. A confirmation fails if the term is new or different by then. That error shows
- * `name`, but never the fact. */
+ * `name`, but never the fact. `r` may be NULL. */
 void review_bind(struct review *r, const char *name, const char *fmt, ...) G_GNUC_PRINTF(3, 4);
 /* These two add a clause to the text, which must contain no secret. CONFIRM_ALL holds a write that has a change or a
  * loss, and CONFIRM_LOSSES only one that has a loss. */

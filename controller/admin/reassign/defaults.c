@@ -132,15 +132,11 @@ static void warn_of_topic(const struct admin *a, const struct topic_usage *t, co
     for (guint i = 0; i < list->len; i++) {
         const struct worsening *w = &g_array_index(list, struct worsening, i);
         g_autofree char *term = g_strdup_printf("the default %s of topic %s on broker %d", w->key, t->name, w->broker);
-        g_autofree char *text =
-                g_strdup_printf("topic %s gets the default of broker %d, %s %s -> %s, which puts %s at risk. "
-                                "To keep the value, set it in config/topics/%s",
-                        t->name, w->broker, w->key, w->now, w->then, messages, t->name);
-        plan_warn(plan, "%s", text);
-        if (a->write->review) {
-            review_loss(a->write->review, "%s", text);
-            review_bind(a->write->review, term, "%s", w->then);
-        }
+        write_warn_of_loss(a, plan,
+                "topic %s gets the default of broker %d, %s %s -> %s, which puts %s at risk. "
+                "To keep the value, set it in config/topics/%s",
+                t->name, w->broker, w->key, w->now, w->then, messages, t->name);
+        review_bind(a->write->review, term, "%s", w->then);
     }
 }
 

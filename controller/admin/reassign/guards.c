@@ -138,14 +138,11 @@ void reassign_check_silent(const struct admin *a, void *state, struct plan *plan
         if (empty < 0)
             continue;
         g_autofree char *term = g_strdup_printf("whether the replicas of %s-%d respond", m->topic, m->partition);
-        g_autofree char *text = g_strdup_printf("no in-sync replica of %s-%d responds, and an unclean election could "
-                                                "make broker %d its leader without any messages",
+        write_warn_of_loss(a, plan,
+                "no in-sync replica of %s-%d responds, and an unclean election could "
+                "make broker %d its leader without any messages",
                 m->topic, m->partition, empty);
-        plan_warn(plan, "%s", text);
-        if (a->write->review) {
-            review_loss(a->write->review, "%s", text);
-            review_bind(a->write->review, term, "no");
-        }
+        review_bind(a->write->review, term, "no");
     }
 }
 

@@ -57,12 +57,8 @@ static bool any_keeper_responds(const struct admin *a, const struct batch *b, co
 static void warn_of_silent_keepers(const struct admin *a, const GPtrArray *names, struct plan *plan)
 {
     g_autofree char *list = review_partitions(names, REVIEW_MAX_PARTITIONS);
-    g_autofree char *text = g_strdup_printf(
+    write_warn_of_loss(a, plan,
             "none of the in-sync replicas that stay in %s responds, so this can delete the only reachable copy", list);
-    plan_warn(plan, "%s", text);
-    if (!a->write->review)
-        return;
-    review_loss(a->write->review, "%s", text);
     for (guint i = 0; i < names->len; i++) {
         g_autofree char *term =
                 g_strdup_printf("whether the replicas that stay in %s respond", (char *)names->pdata[i]);

@@ -96,11 +96,12 @@ static void measure_hosted(const struct space_check *s, Space *space)
  * broker's id, because the byte counts change all the time. */
 static void report_space_warning(const struct admin *a, const struct space_warning *w, struct plan *plan)
 {
-    plan_warn(plan, "%s", w->text);
-    if (w->overflows < 0 || !a->write->review)
+    if (w->overflows < 0) {
+        plan_warn(plan, "%s", w->text);
         return;
+    }
     g_autofree char *term = g_strdup_printf("whether the copies fit on broker %d", w->overflows);
-    review_loss(a->write->review, "%s", w->text);
+    write_warn_of_loss(a, plan, "%s", w->text);
     review_bind(a->write->review, term, "no");
 }
 
