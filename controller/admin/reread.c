@@ -20,6 +20,14 @@ bool refuse_if_unknown(int err, const char *why, struct plan *plan)
     return err != 0;
 }
 
+bool admin_catch_up(const struct admin *a, const char *what, struct plan *plan)
+{
+    int err = query_catch_up(a->write->query);
+    if (err != 0)
+        plan_refuse(plan, err, "cannot read the current state of the %s", what);
+    return err == 0;
+}
+
 bool admin_reread(const struct admin *a, const char *path, struct plan *plan)
 {
     g_autofree char *why = NULL;

@@ -4,6 +4,9 @@
 
 /* If `err` is the errno of a failed reading, refuses the plan with its reason `why`, and returns true. */
 bool refuse_if_unknown(int err, const char *why, struct plan *plan);
+/* On zk://, waits until the tree has other clients' latest changes. If that fails, it refuses the plan with a reason
+ * that names `what`, such as "topics", and returns false. */
+bool admin_catch_up(const struct admin *a, const char *what, struct plan *plan);
 /* Polls the part of the tree with `path`, once per write. If that fails, it refuses the plan and returns false. */
 bool admin_reread(const struct admin *a, const char *path, struct plan *plan);
 /* Like admin_reread() on kafka://, for only these topics. The array must own their names. */

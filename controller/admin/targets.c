@@ -185,13 +185,9 @@ static void resolve_offset(
 static bool reread_topics(const struct admin *a, const target_list *targets, struct plan *plan)
 {
     bool one = targets->items[0].topic == targets->items[targets->n - 1].topic;
-    int err = a->write->review ? query_catch_up(a->write->query) : 0;
-    if (err != 0)
-        plan_refuse(plan, err, "cannot read the current state of the topics");
-    return err == 0 &&
-           admin_reread(a,
-                   one ? query_format(a->write->query, "/brokers/topics/%s", targets->items->topic) : "/brokers/topics",
-                   plan);
+    const char *path =
+            one ? query_format(a->write->query, "/brokers/topics/%s", targets->items->topic) : "/brokers/topics";
+    return (!a->write->review || admin_catch_up(a, "topics", plan)) && admin_reread(a, path, plan);
 }
 
 static void warn_of_guesses(struct query *q, const target_list *targets, struct plan *plan)

@@ -141,19 +141,13 @@ static GHashTable *acl_nodes(struct reader *r, const struct DescribeAclsResponse
 
 void send_acls(struct reader *r, const char *path, sent_requests *sent)
 {
-    Request *request = request_new(&DescribeAclsRequest_message, 0);
     struct acl_resource filter;
     bool one = acl_resource_of(path, &filter) && !strchr(filter.name, '%') && omission_of(r, "/kafka-acl") == 0;
     if (!one || tree_is_unread(r->config.mirror, path))
         filter = (struct acl_resource){ACL_ANY, ACL_ANY, NULL};
-    *(struct DescribeAclsRequest *)request->body = (struct DescribeAclsRequest){.ResourceTypeFilter = filter.type,
-            .ResourceNameFilter = request_text(request, filter.name),
-            .PatternTypeFilter = filter.pattern,
-            .Operation = ACL_ANY,
-            .PermissionType = ACL_ANY};
     if (strcmp(path, "/kafka-acl") == 0)
         reader_send(r, sent, access_probe_request(r->config.mirror), SMALL_TIMEOUT_MS);
-    reader_send(r, sent, request, CLIENT_LARGE_RESPONSE);
+    reader_send(r, sent, describe_acls_request(filter, 0), CLIENT_LARGE_RESPONSE);
 }
 
 /* Only an authorizer hides topics. */

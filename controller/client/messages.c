@@ -124,6 +124,17 @@ Request *trial_topic_request(void)
     return r;
 }
 
+Request *describe_acls_request(struct acl_resource filter, int min_version)
+{
+    Request *r = request_new(&DescribeAclsRequest_message, min_version);
+    *(struct DescribeAclsRequest *)r->body = (struct DescribeAclsRequest){.ResourceTypeFilter = filter.type,
+            .ResourceNameFilter = request_text(r, filter.name),
+            .PatternTypeFilter = filter.pattern,
+            .Operation = ACL_ANY,
+            .PermissionType = ACL_ANY};
+    return r;
+}
+
 Request *describe_quorum_request(void)
 {
     Request *r = request_new(&DescribeQuorumRequest_message, 0);

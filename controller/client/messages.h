@@ -42,6 +42,8 @@ void describe_configs_add(Request *r, int8_t type, const char *name, const char 
 Request *trial_topic_request(void);
 
 Request *describe_quorum_request(void);
+/* Asks for all entries of the resources that match. The type and the pattern may be ACL_ANY, and the name NULL. */
+Request *describe_acls_request(struct acl_resource filter, int min_version);
 /* DescribeCluster, with the operations that this user may perform on the cluster. */
 Request *cluster_operations_request(void);
 

@@ -16,17 +16,6 @@ bool live_hides_topics(struct query *q)
     return !m || access_probe_refused(m);
 }
 
-static Request *topic_acls_request(void)
-{
-    Request *r = request_new(&DescribeAclsRequest_message, 0);
-    *(struct DescribeAclsRequest *)r->body = (struct DescribeAclsRequest){.ResourceTypeFilter = ACL_RESOURCE_TOPIC,
-            .PatternTypeFilter = ACL_ANY,
-            .Operation = ACL_ANY,
-            .PermissionType = ACL_ANY};
-    r->question.timeout_ms = CLIENT_LARGE_RESPONSE;
-    return r;
-}
-
 /* Returns one name for each resource of the ACLs, without the topics that the tree shows. Every topic is judged like
  * one of these names, or like the made-up one. A prefix gets an ending, because a literal ACL may match the prefix
  * itself. */
@@ -69,8 +58,9 @@ enum topic_access check_topic_access(struct query *q)
         return TOPICS_NONE_DENIED;
     if (bytes_error(polled) == EOPNOTSUPP)
         return TOPICS_ALL_SHOWN;
-    Request *r = query_send(q, q->responder, topic_acls_request());
-    const struct DescribeAclsResponse *acls = request_wait(r);
+    Request *r = describe_acls_request((struct acl_resource){ACL_RESOURCE_TOPIC, ACL_ANY, NULL}, 0);
+    r->question.timeout_ms = CLIENT_LARGE_RESPONSE;
+    const struct DescribeAclsResponse *acls = request_wait(query_send(q, q->responder, r));
     if (!acls && r->err != EOPNOTSUPP) {
         query_fail(q, ETIMEDOUT, "topics may be hidden, and their ACLs could not be read: %s", r->why);
         return TOPICS_MAY_BE_HIDDEN;

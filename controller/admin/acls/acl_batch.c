@@ -309,11 +309,7 @@ static char *await_broker(const struct admin *a, int32_t broker, const GPtrArray
     enum { SHOW_MS = 10000, DENIED_MS = 1000, MAX_PAUSE_US = 500000 };
     int64_t start_ms = monotonic_ms();
     for (gulong pause_us = 1000;; pause_us = MIN(pause_us * 2, MAX_PAUSE_US)) {
-        g_autoptr(Request) r = request_new(&DescribeAclsRequest_message, WITH_PATTERN_TYPES);
-        *(struct DescribeAclsRequest *)r->body = (struct DescribeAclsRequest){.ResourceTypeFilter = ACL_ANY,
-                .PatternTypeFilter = ACL_ANY,
-                .Operation = ACL_ANY,
-                .PermissionType = ACL_ANY};
+        g_autoptr(Request) r = describe_acls_request((struct acl_resource){ACL_ANY, ACL_ANY, NULL}, WITH_PATTERN_TYPES);
         query_send_now(a->write->query, broker, r, CLIENT_LARGE_RESPONSE);
         const struct DescribeAclsResponse *response = request_wait(r);
         if (response && request_check(r, response->ErrorCode, NULL) == 0 && shows_steps(a, response, steps))

@@ -110,11 +110,8 @@ static void warn_of_others_moves(const struct admin *a, const struct batch *b, s
 static void prepare(const struct admin *a, void *state, struct plan *plan)
 {
     struct batch *b = state;
-    int err = query_catch_up(a->write->query);
-    if (err != 0)
-        plan_refuse(plan, err, "cannot read the current state of the partitions");
     /* A write to another path can start moves too, and their throttles are compared with those of all topics. */
-    if (err != 0 || !admin_read_needs(a, REASSIGN_PARTITIONS, plan))
+    if (!admin_catch_up(a, "partitions", plan) || !admin_read_needs(a, REASSIGN_PARTITIONS, plan))
         return;
     if (!tree_node_reread(a, REASSIGN_PARTITIONS, &b->listing, plan))
         return;

@@ -1,7 +1,7 @@
 #include "controller/admin/topics/missing_topic.h"
 
 #include <errno.h>
-#include "controller/admin/write.h"
+#include "controller/admin/reread.h"
 #include "controller/config/nearest.h"
 #include "controller/kafka/lookup.h"
 
@@ -21,20 +21,11 @@ void missing_topic_warn(const struct admin *a, const char *topic, struct plan *p
     plan_warn(plan, "topic %s does not exist, so this configuration has no effect%s", topic, suggestion);
 }
 
-/* On zk://, waits until the tree has other clients' latest changes. Returns false if it refuses the plan. */
-static bool catch_up(const struct admin *a, struct plan *plan)
-{
-    int err = query_catch_up(a->write->query);
-    if (err != 0)
-        plan_refuse(plan, err, "cannot read the current state of the topics");
-    return err == 0;
-}
-
 bool missing_topic_refuse(const struct admin *a, const char *topic, struct plan *plan)
 {
     if (!a->strict || lookup_topic_exists(a->mirror, topic))
         return false;
-    if (!catch_up(a, plan))
+    if (!admin_catch_up(a, "topics", plan))
         return true;
     if (lookup_topic_exists(a->mirror, topic))
         return false;
@@ -48,7 +39,7 @@ bool missing_partitions_refuse(const struct admin *a, const GArray *entries, str
 {
     if (!a->strict)
         return false;
-    if (!catch_up(a, plan))
+    if (!admin_catch_up(a, "topics", plan))
         return true;
     g_autoptr(GHashTable) topics = topic_cache_new();
     for (guint i = 0; i < entries->len; i++) {

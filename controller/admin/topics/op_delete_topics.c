@@ -114,10 +114,7 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     const struct deletions *d = state;
     __attribute__((cleanup(usage_clear))) struct usage u;
     usage_init(&u, USAGE_ALL);
-    int err = query_catch_up(a->write->query);
-    if (err != 0)
-        plan_refuse(plan, err, "cannot read the current state of the topics");
-    if (err != 0 || !admin_reread(a, d->part, plan))
+    if (!admin_catch_up(a, "topics", plan) || !admin_reread(a, d->part, plan))
         return;
     for (size_t i = 0; i < d->op->n; i++) {
         const char *name = d->op->names[i];
