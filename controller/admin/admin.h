@@ -8,7 +8,8 @@
  * SCRAM credentials), acls/, groups/, reassign/ (moves and their limits) and staging/ (what a hosted cluster reports).
  * confirm/ implements -o confirm and -i. This directory has op_unregister_broker.c and the shared code:
  *
- * - runner.h and write.h run an operation. writer.h sends its requests, and reread.h refreshes the tree around them.
+ * - runner.h and write.h run an operation. writer.h sends its requests, and write_polls.h refreshes the tree around
+ * them.
  * - record.h logs each change. undo.h and undo_script.h build `.state/undo`.
  * - line_fields.h, positions.h and targets.h parse written lines, and resolve the positions in them to offsets.
  * - last_reads.h detects a write that reverts another client's change. topic_index.h finds topics by id or name.

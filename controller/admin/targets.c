@@ -3,8 +3,8 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <string.h>
-#include "controller/admin/reread.h"
-#include "controller/admin/topics/usage.h"
+#include "controller/admin/write_polls.h"
+#include "controller/admin/topics/usage_preview.h"
 #include "controller/readers/empty_searches.h"
 #include "controller/readers/live.h"
 

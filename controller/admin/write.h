@@ -1,8 +1,8 @@
 #pragma once
 /* The context of one write. All operations of the write share it, so that each fact about the cluster is read once. */
 #include "controller/admin/admin.h"
-#include "controller/admin/topics/usage.h"
-#include "controller/readers/reread.h"
+#include "controller/admin/topics/usage_preview.h"
+#include "controller/readers/fresh_tree.h"
 
 struct write_context {
     const struct request *request; /* the file operation; NULL for a client of the hosted brokers */

@@ -1,6 +1,6 @@
 #pragma once
 /* Sends the requests of an operation, and reports each result to the runner. These functions block. */
-#include "controller/admin/reread.h"
+#include "controller/admin/write_polls.h"
 #include "controller/admin/runner.h"
 #include "controller/client/messages.h"
 #include "controller/kafka/lookup.h"

@@ -16,7 +16,8 @@ struct job {
     /* For an open: the job is over once the file has been read at `since_ms` or later. */
     bool is_open, is_walk;
     bool wants_omissions; /* it reads nothing, and sets the poller's `omissions` */
-    /* Only a first reading (unread.c) has these: its function, and the parts (enum scope_part) that it needs. */
+    /* Only a first reading (deferred_settings.c) has these: its function, and the parts (enum scope_part) that it
+     * needs. */
     struct reading (*read_unread)(struct poller *p, const struct job *job);
     unsigned unread;
     int64_t since_ms;

@@ -1,7 +1,7 @@
 #pragma once
 /* Sums up what a rule about consumers finds in the partitions of one group. */
 #include "controller/health/rules.h"
-#include "controller/readers/unread.h"
+#include "controller/readers/unread_offsets.h"
 
 #define MAY_BE_NO_MESSAGES "kafkafs counts offsets, and these may be compacted, aborted or markers"
 

@@ -4,7 +4,7 @@
 #include <string.h>
 #include "controller/admin/acls/acl_review.h"
 #include "controller/admin/executor.h"
-#include "controller/admin/reread.h"
+#include "controller/admin/write_polls.h"
 #include "controller/admin/topics/missing_topic.h"
 #include "controller/admin/write.h"
 #include "controller/kafka/json.h"

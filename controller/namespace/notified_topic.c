@@ -1,6 +1,6 @@
 #include "controller/namespace/notified_topic.h"
 #include <string.h>
-#include "controller/admin/reread.h"
+#include "controller/admin/write_polls.h"
 #include "controller/admin/topics/missing_topic.h"
 #include "controller/kafka/lookup.h"
 #include "controller/kafka/znodes.h"

@@ -3,7 +3,7 @@
 #include <errno.h>
 #include "controller/config/likely_name.h"
 #include "controller/kafka/lookup.h"
-#include "controller/admin/reread.h"
+#include "controller/admin/write_polls.h"
 #include "controller/namespace/admin_actions.h"
 #include "controller/namespace/paths.h"
 #include "controller/namespace/topic_actions.h"

@@ -3,7 +3,7 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/admin/configs/protected_keys.h"
-#include "controller/admin/reread.h"
+#include "controller/admin/write_polls.h"
 #include "controller/kafka/lookup.h"
 #include "controller/namespace/paths.h"
 #include "controller/namespace/plain_edit.h"

@@ -3,7 +3,7 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/config/node_name.h"
-#include "controller/readers/reread.h"
+#include "controller/readers/fresh_tree.h"
 
 struct acl_reading {
     struct query *query;

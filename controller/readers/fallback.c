@@ -2,7 +2,7 @@
 
 #include "controller/config/java_text.h"
 #include "controller/kafka/lookup.h"
-#include "controller/readers/reread.h"
+#include "controller/readers/fresh_tree.h"
 #include "controller/readers/settings.h"
 #include "fs/base/explain.h"
 

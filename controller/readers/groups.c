@@ -5,7 +5,7 @@
 #include <string.h>
 #include "controller/readers/group_barrier.h"
 #include "controller/readers/live.h"
-#include "controller/readers/reread.h"
+#include "controller/readers/fresh_tree.h"
 #include "fs/base/text.h"
 
 #define HIDDEN_OFFSETS "Kafka may hide the offsets of group %s: this user cannot describe all topics"

@@ -5,7 +5,7 @@
 #include "controller/bootstrap/scope.h"
 #include "controller/kafka/acl.h"
 #include "controller/readers/live.h"
-#include "controller/readers/reread.h"
+#include "controller/readers/fresh_tree.h"
 #include "fs/base/text.h"
 
 #define NEEDS_DESCRIBE "topics may be hidden: this user needs the Describe permission on all topics"

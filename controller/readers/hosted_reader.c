@@ -9,7 +9,7 @@
 #include "controller/broker/broker.h"
 #include "controller/kafka/staged.h"
 #include "controller/readers/hosted_groups.h"
-#include "controller/readers/min_isr.h"
+#include "controller/readers/enforced_min_isr.h"
 #include "fs/base/relocation.h"
 #include "fs/tree/path.h"
 

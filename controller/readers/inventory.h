@@ -55,7 +55,7 @@ struct topic_info {
     struct failure unknown; /* why the topic could not be described; partitions and replicas may then be missing */
     bool gone;              /* the broker does not know the topic */
     bool is_deleting;       /* it is queued for deletion; only from a controller's view */
-    bool throttled;         /* its config has throttled replicas; see min_isr.h */
+    bool throttled;         /* its config has throttled replicas; see enforced_min_isr.h */
     bool uncounted;         /* hosted, without staged offsets: they read 0, but the topic counts as having messages */
     struct log_settings settings;
     WIRE_ARRAY(struct partition_info) partitions;

@@ -1,7 +1,7 @@
 /* The log dirs of live brokers, from one DescribeLogDirs request to each. */
 #include <string.h>
 #include "controller/readers/live.h"
-#include "controller/readers/reread.h"
+#include "controller/readers/fresh_tree.h"
 #include "fs/tree/path.h"
 
 typedef struct DescribeLogDirsResponse_DescribeLogDirsResult dir_result;

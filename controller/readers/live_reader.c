@@ -1,5 +1,5 @@
 #include "controller/readers/live.h"
-#include "controller/readers/min_isr.h"
+#include "controller/readers/enforced_min_isr.h"
 
 const struct cluster_reader live_reader = {
         .topics = live_topics,

@@ -4,7 +4,7 @@
 #include <string.h>
 #include "controller/readers/empty_searches.h"
 #include "controller/readers/log_settings.h"
-#include "controller/readers/unread.h"
+#include "controller/readers/unread_offsets.h"
 
 /* A search for this time finds the first message that has a timestamp. */
 enum { EARLIEST_TIME_MS = 1 };

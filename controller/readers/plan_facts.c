@@ -3,7 +3,7 @@
 #include <errno.h>
 #include "controller/readers/disk_space.h"
 #include "controller/readers/hidden_topics.h"
-#include "controller/readers/reread.h"
+#include "controller/readers/fresh_tree.h"
 #include "fs/base/explain.h"
 
 static int reread(struct query *q, char **ret_why)

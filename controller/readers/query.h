@@ -30,7 +30,7 @@ struct query {
     bool kraft;          /* readers_is_kraft(), when the query began or last polled the tree */
     const char *path;    /* the path that the query's lines in `.state/errors` name */
     bool quiet;          /* do not write the query's failure to `.state/errors` */
-    bool has_fresh_tree; /* reread.h polls only the configs of brokers, because the rest has just been read */
+    bool has_fresh_tree; /* fresh_tree.h polls only the configs of brokers, because the rest has just been read */
     GPtrArray *warnings; /* const char *: see query_keep_warnings(); otherwise NULL */
     int64_t began_ms;
     int64_t deadline_ms; /* the deadline of the write that the query serves, or 0 */
@@ -44,7 +44,7 @@ struct query {
     const struct MetadataResponse *metadata; /* the topics' latest Metadata; it may list brokers that the tree lacks */
 
     /* These caches spare the query repeated requests. The tables are NULL until their first use. */
-    GHashTable *reread;            /* the path of a part of the tree -> struct failure (reread.c) */
+    GHashTable *reread;            /* the path of a part of the tree -> struct failure (fresh_tree.c) */
     GHashTable *settings;          /* broker -> Request (settings.c) */
     Request *quorum, *trial_topic; /* unclean.c */
     enum acl_networks networks;    /* acls.c */

@@ -18,15 +18,15 @@
  *
  * The main headers:
  *
- *   query.h      a query's deadline, failure, memory and requests
- *   reread.h     brings a tree that can be stale up to date
- *   inventory.h  topics, replicas, sizes and offsets, from live or from hosted brokers
- *   groups.h     groups, their members and their lag
- *   settings.h   broker settings that the tree does not hold
- *   fetch.h      limits how many queries read the whole cluster at once, and lets them share a result
- *   series.h     answers a glob over many groups, topics or logs from one bulk read
- *   disk_space.h the sizes of logs and disks, for a plan
- *   usage.h      what topics hold and who reads them, for the review of a write
+ *   query.h       a query's deadline, failure, memory and requests
+ *   fresh_tree.h  brings a tree that can be stale up to date
+ *   inventory.h   topics, replicas, sizes and offsets, from live or from hosted brokers
+ *   groups.h      groups, their members and their lag
+ *   settings.h    broker settings that the tree does not hold
+ *   fetch.h       limits how many queries read the whole cluster at once, and lets them share a result
+ *   series.h      answers a glob over many groups, topics or logs from one bulk read
+ *   disk_space.h  the sizes of logs and disks, for a plan
+ *   topic_usage.h what topics hold and who reads them, for the review of a write
  */
 #include <pthread.h>
 #include <stdatomic.h>

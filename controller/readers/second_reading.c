@@ -1,7 +1,7 @@
 #include "controller/readers/second_reading.h"
 
 #include "controller/readers/groups.h"
-#include "controller/readers/unread.h"
+#include "controller/readers/unread_offsets.h"
 
 typedef bool partition_test(const struct group *g, const struct group_partition *p);
 

@@ -3,7 +3,7 @@
 #include <errno.h>
 #include "controller/config/config_edit.h"
 #include "controller/kafka/json.h"
-#include "controller/readers/reread.h"
+#include "controller/readers/fresh_tree.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"

@@ -5,7 +5,7 @@
 #include "controller/config/requirements.h"
 #include "controller/kafka/dialect.h"
 #include "controller/readers/fallback.h"
-#include "controller/readers/reread.h"
+#include "controller/readers/fresh_tree.h"
 #include "controller/readers/settings.h"
 
 static bool has_quorum(struct query *q)

@@ -2,7 +2,7 @@
 
 #include <string.h>
 #include "controller/readers/groups.h"
-#include "controller/readers/unread.h"
+#include "controller/readers/unread_offsets.h"
 #include "fs/base/text.h"
 
 /* Adds the topics that a group should read. The `subscribed` topics of a streams group include those that it only

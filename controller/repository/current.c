@@ -5,7 +5,7 @@
 #include "controller/admin/acls/acl_numbers.h"
 #include "controller/bootstrap/poller.h"
 #include "controller/readers/hidden_topics.h"
-#include "controller/readers/reread.h"
+#include "controller/readers/fresh_tree.h"
 #include "controller/repository/differences.h"
 #include "fs/base/clock.h"
 #include "fs/base/text.h"

@@ -189,7 +189,7 @@ static void run_step(const struct preview *p, operation_step *step, struct topic
 }
 
 /* Runs the steps prepare, guard, validate and review (admin/runner.h) for each topic change in `parts`. All reviews run
- * last, so that they can share their requests (admin/topics/usage.h). */
+ * last, so that they can share their requests (admin/topics/usage_preview.h). */
 static void review_parts(const struct preview *p, const GPtrArray *parts)
 {
     for (guint i = 0; i < parts->len; i++) {

@@ -3,7 +3,7 @@
  */
 #include <errno.h>
 #include <string.h>
-#include "controller/admin/topics/usage.h"
+#include "controller/admin/topics/usage_preview.h"
 #include "controller/broker/broker.h"
 #include "controller/config/manager.h"
 #include "controller/kafka/staged.h"

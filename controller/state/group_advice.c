@@ -1,7 +1,7 @@
 /* The lines of a group's `status` that end its warnings, for the user to copy. */
 #include <inttypes.h>
 #include <string.h>
-#include "controller/readers/unread.h"
+#include "controller/readers/unread_offsets.h"
 #include "controller/state/problems.h"
 #include "fs/base/text.h"
 

@@ -2,7 +2,7 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/readers/groups.h"
-#include "controller/readers/unread.h"
+#include "controller/readers/unread_offsets.h"
 #include "controller/state/problems.h"
 #include "fs/base/units.h"
 

@@ -2,7 +2,7 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/kafka/full_logs.h"
-#include "controller/readers/reread.h"
+#include "controller/readers/fresh_tree.h"
 #include "controller/state/health_reading.h"
 
 static struct broker_health *add_broker(struct snapshot *s, int32_t id)

@@ -2,7 +2,7 @@
  * side is throttled only if the topic's list for that side has the replica, and its broker has a rate for that side. */
 #include "controller/health/problems.h"
 #include "controller/moves/throttle_ledger.h"
-#include "controller/readers/reread.h"
+#include "controller/readers/fresh_tree.h"
 #include "controller/readers/settings.h"
 #include "controller/state/health_reading.h"
 

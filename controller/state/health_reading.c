@@ -4,8 +4,8 @@
 #include <string.h>
 #include "controller/admin/reassign/mover/mover.h"
 #include "controller/readers/live.h"
-#include "controller/readers/min_isr.h"
-#include "controller/readers/reread.h"
+#include "controller/readers/enforced_min_isr.h"
+#include "controller/readers/fresh_tree.h"
 #include "fs/base/clock.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"

@@ -5,7 +5,7 @@
 #include "controller/config/dynamic_broker.h"
 #include "controller/config/java_text.h"
 #include "controller/moves/throttle_ledger.h"
-#include "controller/readers/reread.h"
+#include "controller/readers/fresh_tree.h"
 #include "controller/readers/settings.h"
 #include "controller/state/health_reading.h"
 #include "fs/tree/path.h"

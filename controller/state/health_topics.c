@@ -2,7 +2,7 @@
 #include <errno.h>
 #include "controller/admin/reassign/mover/mover.h"
 #include "controller/readers/live.h"
-#include "controller/readers/min_isr.h"
+#include "controller/readers/enforced_min_isr.h"
 #include "controller/state/health_reading.h"
 #include "fs/base/time_limit.h"
 

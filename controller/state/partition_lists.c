@@ -3,7 +3,7 @@
 #include <string.h>
 #include "controller/admin/reassign/mover/mover.h"
 #include "controller/readers/live.h"
-#include "controller/readers/min_isr.h"
+#include "controller/readers/enforced_min_isr.h"
 #include "controller/state/files.h"
 
 static bool depends_on_isr(const struct state_file *f)

@@ -1,7 +1,7 @@
 /* `tables/partitions`. It has the same sources as `partitions/under_replicated`, and fails where that does. */
 #include <errno.h>
 #include "controller/readers/live.h"
-#include "controller/readers/reread.h"
+#include "controller/readers/fresh_tree.h"
 #include "controller/state/files.h"
 #include "fs/base/text.h"
 

@@ -4,7 +4,7 @@
 #include "controller/plans/plans.h"
 #include "controller/readers/hidden_topics.h"
 #include "controller/readers/plan_facts.h"
-#include "controller/readers/reread.h"
+#include "controller/readers/fresh_tree.h"
 #include "controller/state/files.h"
 #include "fs/base/explain.h"
 #include "fs/tree/path.h"

@@ -3,7 +3,7 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/readers/inventory.h"
-#include "controller/readers/reread.h"
+#include "controller/readers/fresh_tree.h"
 #include "controller/state/hosted_survey.h"
 #include "controller/state/listed.h"
 #include "controller/state/sharing.h"

@@ -5,7 +5,7 @@
 #include "controller/config/config_edit.h"
 #include "controller/config/manager.h"
 #include "controller/config/notifications.h"
-#include "controller/readers/reread.h"
+#include "controller/readers/fresh_tree.h"
 #include "controller/state/problems.h"
 #include "controller/state/sharing.h"
 #include "fs/base/clock.h"

@@ -1,7 +1,7 @@
 /* What `admin/topics` shows. namespace/topic_documents.c plans a write to it. */
 #include <errno.h>
 #include "controller/moves/throttle_ledger.h"
-#include "controller/readers/reread.h"
+#include "controller/readers/fresh_tree.h"
 #include "controller/readers/topic_definition.h"
 #include "controller/state/files.h"
 #include "fs/base/text.h"

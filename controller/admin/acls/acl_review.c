@@ -3,7 +3,7 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/admin/confirm/review.h"
-#include "controller/admin/reread.h"
+#include "controller/admin/write_polls.h"
 #include "controller/kafka/acl_host.h"
 #include "controller/kafka/lookup.h"
 #include "controller/readers/settings.h"

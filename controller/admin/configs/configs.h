@@ -1,6 +1,6 @@
 #pragma once
 /* The state and the steps of a config change, shared by op_alter_config.c, topic creation and their helpers. */
-#include "controller/admin/reread.h"
+#include "controller/admin/write_polls.h"
 #include "controller/admin/runner.h"
 
 /* A change of one entity below /config: a topic, broker, user, client or IP address. */
@@ -29,7 +29,8 @@ operation_step config_begin_write;
 bool config_is_shown(const struct admin *a, const struct entity_update *u, GHashTable *unshown, struct plan *plan);
 
 operation_step config_review;
-/* Notes the topics whose messages and groups config_review() will read, so that one read serves many (usage.h). */
+/* Notes the topics whose messages and groups config_review() will read, so that one read serves many (usage_preview.h).
+ */
 void config_expect_review(const struct admin *a, const struct entity_update *u);
 
 /* Returns the shell command that sets the key, or removes it if `value` is NULL. The caller frees it. */

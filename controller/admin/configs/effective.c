@@ -1,8 +1,8 @@
 #include "controller/admin/configs/effective.h"
 
 #include <string.h>
-#include "controller/admin/configs/min_isr.h"
-#include "controller/admin/reread.h"
+#include "controller/admin/configs/min_isr_write.h"
+#include "controller/admin/write_polls.h"
 #include "controller/kafka/lookup.h"
 #include "controller/readers/fallback.h"
 #include "controller/readers/settings.h"

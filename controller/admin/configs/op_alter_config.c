@@ -3,7 +3,7 @@
 #include "controller/admin/configs/config_warnings.h"
 #include "controller/admin/configs/configs.h"
 #include "controller/admin/configs/hosted_rules.h"
-#include "controller/admin/configs/min_isr.h"
+#include "controller/admin/configs/min_isr_write.h"
 #include "controller/admin/configs/protected_keys.h"
 #include "controller/admin/configs/stopped_clients.h"
 #include "controller/admin/configs/unshown_keys.h"
@@ -102,8 +102,8 @@ static void merge_edits(const struct admin *a, struct entity_update *u, struct p
     u->path = op->path;
     u->before = config_pairs(u->node.now);
     u->after = config_merge(&u->entity, u->before, op);
-    /* An unchanged min.insync.replicas is not sent (min_isr.h), so keep the old spelling of the number. */
-    if (admin_kind(a).polled && min_isr_is_repeated(u))
+    /* An unchanged min.insync.replicas is not sent (min_isr_write.h), so keep the old spelling of the number. */
+    if (admin_kind(a).polled && min_isr_write_is_repeated(u))
         g_hash_table_replace(u->after, g_strdup(MIN_ISR), g_strdup(g_hash_table_lookup(u->before, MIN_ISR)));
     if (u->entity.kind == ENTITY_BROKER)
         warn_of_unknown_keys(u, plan);
@@ -401,7 +401,8 @@ static int8_t scram_mechanism(const struct entity_update *u, const char *key)
     return (int8_t)(u->entity.kind == ENTITY_USER ? credential_mechanism(key) : 0);
 }
 
-/* Returns the keys that the write names or changes, except a min.insync.replicas that stays the same (min_isr.h). */
+/* Returns the keys that the write names or changes, except a min.insync.replicas that stays the same (min_isr_write.h).
+ */
 static GPtrArray *keys_to_send(const struct entity_update *u)
 {
     if (u->op->scope != SCOPE_KEYS)
@@ -409,7 +410,7 @@ static GPtrArray *keys_to_send(const struct entity_update *u)
     GPtrArray *keys = g_ptr_array_new();
     for (guint i = 0; i < u->op->edits->len; i++) {
         char *key = g_array_index(u->op->edits, struct config_edit, i).key;
-        if (strcmp(key, MIN_ISR) != 0 || !min_isr_is_repeated(u))
+        if (strcmp(key, MIN_ISR) != 0 || !min_isr_write_is_repeated(u))
             g_ptr_array_add(keys, key);
     }
     return keys;
@@ -480,7 +481,7 @@ static void check_for_requests(const struct admin *a, void *state, struct plan *
     for (guint i = 0; i < keys->len && plan->type == PLAN_TXN; i++)
         check_key(a, u, keys->pdata[i], plan);
     if (plan->type == PLAN_TXN) {
-        min_isr_check_offline(a, u, plan);
+        min_isr_write_check_offline(a, u, plan);
         warn_of_effects(a, u, plan);
     }
     if (u->op->validate_only && plan->type == PLAN_TXN)
@@ -497,7 +498,7 @@ static void foresee_for_requests(const struct admin *a, void *state, struct plan
         return;
     if (a->guard)
         warn_of_unknown_unclean_default(a, u, plan);
-    min_isr_check_dropped(a, u, plan);
+    min_isr_write_check_dropped(a, u, plan);
 }
 
 /* Sets or deletes one credential in its own request, because Kafka accepts only one change of a user in a request. */

@@ -1,7 +1,7 @@
 #include "controller/admin/configs/protected_keys.h"
 
 #include <string.h>
-#include "controller/admin/reread.h"
+#include "controller/admin/write_polls.h"
 #include "controller/config/value.h"
 #include "controller/kafka/lookup.h"
 #include "controller/readers/fallback.h"

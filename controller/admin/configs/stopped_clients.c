@@ -2,7 +2,7 @@
 
 #include <inttypes.h>
 #include <string.h>
-#include "controller/admin/configs/min_isr.h"
+#include "controller/admin/configs/min_isr_write.h"
 #include "controller/kafka/json.h"
 #include "controller/readers/broker_reads.h"
 #include "controller/readers/disk_space.h"

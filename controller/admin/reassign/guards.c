@@ -1,5 +1,5 @@
 /* Finds the moves and cancellations that could lose all messages of a partition. It also has helpers for the review. */
-#include "controller/admin/configs/min_isr.h"
+#include "controller/admin/configs/min_isr_write.h"
 #include "controller/admin/reassign/reassign.h"
 #include "controller/kafka/json.h"
 #include "controller/readers/settings.h"

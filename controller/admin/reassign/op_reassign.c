@@ -1,5 +1,5 @@
 /* Moving partitions, and cancelling moves. */
-#include "controller/admin/configs/min_isr.h"
+#include "controller/admin/configs/min_isr_write.h"
 #include "controller/admin/reassign/reassign.h"
 #include "controller/admin/record.h"
 #include "controller/admin/topics/missing_topic.h"

@@ -74,7 +74,7 @@ static inline bool reassign_is_small(const struct batch *b)
     return b->moves->len + b->waiting->len <= REVIEW_MAX_PARTITIONS;
 }
 
-/* ---- review.c ---- */
+/* ---- move_review.c ---- */
 
 operation_step reassign_review;
 

@@ -1,7 +1,7 @@
 #include "controller/admin/topics/missing_topic.h"
 
 #include <errno.h>
-#include "controller/admin/reread.h"
+#include "controller/admin/write_polls.h"
 #include "controller/config/nearest.h"
 #include "controller/kafka/lookup.h"
 

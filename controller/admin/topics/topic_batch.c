@@ -1,7 +1,7 @@
 #include "controller/admin/topics/topic_batch.h"
 
 #include "controller/admin/configs/config_requests.h"
-#include "controller/admin/configs/min_isr.h"
+#include "controller/admin/configs/min_isr_write.h"
 #include "controller/admin/configs/unshown_keys.h"
 #include "controller/bootstrap/reader.h"
 #include "fs/base/clock.h"

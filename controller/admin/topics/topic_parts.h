@@ -32,7 +32,7 @@ void topic_part_copy_refusal(struct topic_change *change, const struct plan *ver
 /* Returns a batch of the parts that are not refused and whose action is `last` or an earlier one. */
 struct topic_batch topic_parts_batch(const GPtrArray *parts, enum topic_action last);
 /* Registers the topics whose usage (messages, groups) the previews of the parts will need. The same requests then read
- * the usage of all these topics (usage.h). */
+ * the usage of all these topics (usage_preview.h). */
 void topic_parts_expect_review(const struct admin *a, const GPtrArray *parts);
 /* Sends and logs parts that --apply has already checked. This function is in op_apply_topics.c. */
 void topic_parts_send(const struct admin *a, GPtrArray *parts, int32_t default_factor, struct plan *ret);

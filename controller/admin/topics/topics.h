@@ -49,7 +49,8 @@ void topic_add_to_request(
 
 /* The operation that adds partitions to one topic. Its state is a struct add_partitions. */
 extern const struct operation topic_growth;
-/* Registers the topic if the preview of its new partitions needs its usage, which is then read in bulk (usage.h). */
+/* Registers the topic if the preview of its new partitions needs its usage, which is then read in bulk
+ * (usage_preview.h). */
 void partitions_expect_review(const struct admin *a, const char *topic);
 /* Returns a CreatePartitions request without topics. */
 Request *partitions_request(const struct admin *a, bool apply);

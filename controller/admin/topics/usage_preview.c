@@ -1,4 +1,4 @@
-#include "controller/admin/topics/usage.h"
+#include "controller/admin/topics/usage_preview.h"
 
 #include <inttypes.h>
 #include <string.h>

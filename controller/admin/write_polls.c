@@ -1,4 +1,4 @@
-#include "controller/admin/reread.h"
+#include "controller/admin/write_polls.h"
 
 #include "controller/admin/record.h"
 #include "controller/bootstrap/poller.h"

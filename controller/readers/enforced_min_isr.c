@@ -1,4 +1,4 @@
-#include "controller/readers/min_isr.h"
+#include "controller/readers/enforced_min_isr.h"
 
 #include <errno.h>
 #include <string.h>

@@ -1,4 +1,4 @@
-#include "controller/readers/reread.h"
+#include "controller/readers/fresh_tree.h"
 
 #include "controller/bootstrap/poller.h"
 #include "controller/client/messages.h"

@@ -1,4 +1,4 @@
-#include "controller/readers/usage.h"
+#include "controller/readers/topic_usage.h"
 
 static void clear_topic(void *item)
 {

@@ -1,6 +1,6 @@
 /* The review step of a reassignment or a cancellation. The preview has the totals, and the few partitions that matter
  * most. */
-#include "controller/admin/configs/min_isr.h"
+#include "controller/admin/configs/min_isr_write.h"
 #include "controller/admin/reassign/reassign.h"
 #include "controller/kafka/json.h"
 

@@ -1,4 +1,4 @@
-#include "controller/readers/usage.h"
+#include "controller/readers/topic_usage.h"
 
 #include <errno.h>
 #include <string.h>
@@ -8,7 +8,7 @@
 #include "controller/readers/groups.h"
 #include "controller/readers/live.h"
 #include "controller/readers/log_settings.h"
-#include "controller/readers/reread.h"
+#include "controller/readers/fresh_tree.h"
 #include "controller/readers/topic_users.h"
 #include "fs/base/clock.h"
 

@@ -1,4 +1,4 @@
-#include "controller/readers/unread.h"
+#include "controller/readers/unread_offsets.h"
 
 #include <string.h>
 

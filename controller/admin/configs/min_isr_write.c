@@ -1,11 +1,11 @@
-#include "controller/admin/configs/min_isr.h"
+#include "controller/admin/configs/min_isr_write.h"
 
 #include "controller/admin/writer.h"
 #include "controller/config/java_text.h"
 #include "controller/kafka/eligible.h"
 #include "fs/base/text.h"
 
-bool min_isr_is_repeated(const struct entity_update *u)
+bool min_isr_write_is_repeated(const struct entity_update *u)
 {
     const char *old = g_hash_table_lookup(u->before, MIN_ISR), *value = g_hash_table_lookup(u->after, MIN_ISR);
     int64_t before, after;
@@ -17,7 +17,7 @@ static bool changes_min_isr(const struct entity_update *u)
     /* A missing key is no removal while the file is half-written (validate_only), since a later line may set it. */
     if (!g_hash_table_contains(u->after, MIN_ISR))
         return g_hash_table_contains(u->before, MIN_ISR) && !u->op->validate_only;
-    return !min_isr_is_repeated(u);
+    return !min_isr_write_is_repeated(u);
 }
 
 /* Searches /feature only for the feature's name, because brokers list only the features that are enabled. */
@@ -108,13 +108,13 @@ static void check_offline(const struct admin *a, const struct entity_update *u, 
         warn_of_partitions(a, stranded, plan);
 }
 
-void min_isr_check_offline(const struct admin *a, const struct entity_update *u, struct plan *plan)
+void min_isr_write_check_offline(const struct admin *a, const struct entity_update *u, struct plan *plan)
 {
     if (changes_min_isr(u) && (!u->op->validate_only || a->write->review))
         check_offline(a, u, plan);
 }
 
-void min_isr_check_dropped(const struct admin *a, const struct entity_update *u, struct plan *plan)
+void min_isr_write_check_dropped(const struct admin *a, const struct entity_update *u, struct plan *plan)
 {
     if (g_hash_table_contains(u->before, MIN_ISR) && !g_hash_table_contains(u->after, MIN_ISR))
         check_offline(a, u, plan);
