@@ -1,7 +1,6 @@
 #include "controller/state/for_people.h"
 
 #include "controller/health/problems.h"
-#include "fs/base/text.h"
 #include "fs/base/units.h"
 
 bool begin_file_for_people(struct state_file *f)
@@ -78,14 +77,4 @@ const char *rounded_size(struct query *q, int64_t bytes)
 {
     g_autofree char *size = units_rounded_size(bytes);
     return query_format(q, "%s", size);
-}
-
-const char *path_word(struct query *q, const char *fmt, ...)
-{
-    va_list args;
-    va_start(args, fmt);
-    g_autofree char *path = g_strdup_vprintf(fmt, args);
-    va_end(args);
-    g_autofree char *word = text_shell_word(path);
-    return query_format(q, "%s", word);
 }

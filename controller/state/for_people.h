@@ -20,5 +20,3 @@ const char *read_other_file(struct state_file *f, file_function *read, int varia
 /* Returns a text such as "1 topic" or "1,480 topics". */
 const char *counted(struct query *q, int64_t n, const char *noun);
 const char *rounded_size(struct query *q, int64_t bytes);
-/* Returns a path in the mount as a word for a shell. */
-const char *path_word(struct query *q, const char *fmt, ...) G_GNUC_PRINTF(2, 3);

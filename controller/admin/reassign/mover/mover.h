@@ -38,10 +38,6 @@ int mover_start(struct mover *m);
 void mover_stop(struct mover *m);
 void mover_free(struct mover *m);
 
-/* Runs one step on the caller's thread, which lets a simulation choose the order of steps. Returns when the next one is
- * due, or 0 if that may be at once. */
-int64_t mover_advance(struct mover *m);
-
 /* ---- after mover_stop() ---- */
 
 /* Returns the moves (struct reassignment_entry) that have not ended, sorted. If this mount still tracks any move, the

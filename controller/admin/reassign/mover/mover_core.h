@@ -101,4 +101,6 @@ guint config_writer_send(struct config_writer *w, const GPtrArray *paths, guint 
 void config_writer_add(struct config_writer *w, const GPtrArray *paths, struct txn *txn);
 /* Logs a completed change in the mount's journal of events. */
 void config_writer_record(const struct mover *m, const struct throttle_change *c);
+/* Runs at most one step, with the lock held. Returns when the next step is due, or 0 if that may be at once. */
+int64_t mover_advance(struct mover *m);
 void mover_begin_query(const struct mover *m, int64_t deadline_ms, struct query *q);

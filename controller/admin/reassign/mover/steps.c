@@ -173,8 +173,7 @@ static gen_t merge_news_generation(struct mover *m)
     return work == 0 ? 0 : MAX(work, news);
 }
 
-/* Runs at most one step. Returns when the next step is due, or 0 if that may be at once. */
-static int64_t advance(struct mover *m)
+int64_t mover_advance(struct mover *m)
 {
     bool queue_may_change = m->state.pacer.has_news;
     struct step step = reconciler_next(&m->state, monotonic_ms());
@@ -197,21 +196,13 @@ static int64_t advance(struct mover *m)
     return 0;
 }
 
-int64_t mover_advance(struct mover *m)
-{
-    pthread_mutex_lock(&m->lock);
-    int64_t due_ms = advance(m);
-    pthread_mutex_unlock(&m->lock);
-    return due_ms;
-}
-
 static void *run(void *mover)
 {
     struct mover *m = mover;
     pthread_setname_np(pthread_self(), "mover");
     pthread_mutex_lock(&m->lock);
     while (!m->is_stopping) {
-        int64_t due_ms = m->semaphore == SEMAPHORE_FREE && !m->write_waits ? advance(m) : NEVER_MS;
+        int64_t due_ms = m->semaphore == SEMAPHORE_FREE && !m->write_waits ? mover_advance(m) : NEVER_MS;
         const struct timespec due = {.tv_sec = due_ms / 1000, .tv_nsec = due_ms % 1000 * 1000000};
         if (due_ms == NEVER_MS)
             pthread_cond_wait(&m->changed, &m->lock);
