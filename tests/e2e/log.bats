@@ -67,7 +67,7 @@ P
 @test "nobody waits for a syslog daemon that hangs" {
     HANGS=1 with_syslog '
         timeout 20 "$KAFKAFS" "$C" "$M"
-        timeout 20 mkdir -p "$M"/brokers/topics/t/partitions/{0..99}
+        echo "{\"partitions\":100}" | timeout 20 tee "$M/brokers/topics/t"
         timeout 20 cat "$M/.state/settled"
         umount "$M"
         timeout 20 "$KAFKAFS" --dump "$C" >/dev/null'
