@@ -170,7 +170,7 @@ missing_topics() { sed -n 's/.* \(WARN\|ENOENT\) .*: \(topic .* does not exist\)
     refused "$ENOENT" note '{"version":2,"entity_path":"topics/ordres"}'
     run -1 grep -r topics/ordres "$N"
     echo '{"version":1,"entity_type":"topics","entity_name":"Orders"}' >"$W/note"
-    refused "$ENOENT" cp "$W/note" "$N/config_change_"
+    refused "$ENOENT" exact_dd if="$W/note" of="$N/config_change_"
     for name in "${long}nme" payments; do refused "$ENOENT" note "{\"version\":2,\"entity_path\":\"topics/$name\"}"; done
     is "$(missing_topics)" "topic ordres does not exist; did you mean orders?
 topic Orders does not exist; did you mean orders?

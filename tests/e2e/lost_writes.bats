@@ -31,7 +31,7 @@ lost_paths() { cut -d : -f 1 .state/lost_writes | xargs; }
 @test "a failure that the command sees, and a valid write, are not listed" {
     refused "$EINVAL" put_line config/topics/t retention.ms=soon
     refused "$ENOENT" put_line config/topics/typo retention.ms=5
-    refused "$EINVAL" touch brokers/topics/new
+    has_rust_coreutils || refused "$EINVAL" touch brokers/topics/new # Rust's only creates the file, which is a lost write.
     printf '\n\nsegment.ms=900000' >config/topics/t
     : >>config/topics/t
     : >note

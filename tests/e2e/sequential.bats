@@ -36,7 +36,7 @@ NOTE='{"version":2,"entity_path":"clients/c"}'
     mkdir -p "$M/kafka-acl-changes"
     for prefix in "$M/config/changes/config_change_" "$M/kafka-acl-changes/acl_changes_"; do
         put "${prefix}0000000001" "$NOTE"
-        refused "$EEXIST" tee "$prefix" <<<"$NOTE" # A raw write is stored at close, and tee reports an error there.
+        refused "$EEXIST" exact_dd of="$prefix" <<<"$NOTE" # A raw write is stored at close.
         rm "${prefix}0000000001"
         put "$prefix" "$NOTE"
         is "$(echo "$prefix"?*)" "${prefix}0000000001"

@@ -72,13 +72,14 @@ for n in range(1, 100):
     with open('brokers/topics/t/.data', 'w') as f:
         f.write('{"version":1,"partitions":{%s}}' % ','.join(f'"{p}":[1,2,3]' for p in range(n + 1)))
 P
-    ls -R brokers/topics/t/partitions >"$W/first"
+    list_all() { perl -e 'for (0 .. 99) { opendir D, "brokers/topics/t/partitions/$_" or die; print "$_\n" for readdir D }'; }
+    list_all >"$W/first"
     local before after
     before=$(awk '/syscr/ { print $2 }' "/proc/$DAEMON/io")
-    ls -R brokers/topics/t/partitions >"$W/second"
+    list_all >"$W/second"
     after=$(awk '/syscr/ { print $2 }' "/proc/$DAEMON/io")
     is "$(grep -c state "$W/second")" 100
-    # Each of the 100 directories takes two lookups of the topic. Opening and closing it would take two requests more.
+    # Each of the 100 directories takes two requests. Opening and closing it would take two more.
     ((after - before < 300))
 }
 
