@@ -15,8 +15,10 @@
 #include "fs/fuse/callers/proc_files.h"
 #include "fs/fuse/callers/programs.h"
 
-/* /proc shows the system call of a process that sleeps. The caller may be about to fall asleep. */
+/* /proc shows the system call of a process that sleeps. The caller may be about to fall asleep, and a yield usually
+ * lets it. A caller with a low priority gets the processor only if this thread sleeps, for a millisecond at a time. */
 #define MAX_YIELDS 20
+#define MAX_SLEEPS 1000
 
 #ifndef PIDFD_THREAD
 #define PIDFD_THREAD O_EXCL /* Linux 6.9 */
@@ -67,14 +69,17 @@ struct call {
 static bool caller_call(fuse_req_t req, struct call *ret)
 {
     g_autofree char *path = g_strdup_printf("/proc/%d/syscall", caller_pid(req));
-    for (int i = 0; i < MAX_YIELDS; i++) {
+    for (int i = 0; i < MAX_YIELDS + MAX_SLEEPS; i++) {
         g_autofree char *text = NULL;
         if (!g_file_get_contents(path, &text, NULL, NULL))
             return false;
-        if (sscanf(text, "%ld %lx %lx %lx %lx", &ret->number, &ret->args[0], &ret->args[1], &ret->args[2],
-                    &ret->args[3]) == 5)
-            return true;
-        sched_yield();
+        if (!g_str_has_prefix(text, "running"))
+            return sscanf(text, "%ld %lx %lx %lx %lx", &ret->number, &ret->args[0], &ret->args[1], &ret->args[2],
+                           &ret->args[3]) == 5;
+        if (i < MAX_YIELDS)
+            sched_yield();
+        else
+            g_usleep(1000);
     }
     return false;
 }

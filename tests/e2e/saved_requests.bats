@@ -100,3 +100,15 @@ copies() {
     is "$(replicas_on_disk file) $(find config/changes -type f | wc -l)" '3/file-0 2'
     refused "$ENOENT" chmod 644 admin/reassign_partitions
 }
+
+# On Linux 5.10, such a writer is usually still runnable when kafkafs asks /proc for its system call.
+# bats test_tags=kernel
+@test "a writer with the lowest priority, on the processor of kafkafs, can set the mode of its request too" {
+    needs_to_trace_others
+    notification file >"$W/notification"
+    processor=$(awk '/^Cpus_allowed_list/ { print $2 + 0 }' /proc/self/status)
+    taskset -apc "$processor" "$DAEMON"
+    taskset -c "$processor" nice -n 19 python3 -c \
+        'import shutil, sys; [shutil.copy(*sys.argv[1:]) for _ in range(5)]' "$W/notification" config/changes/config_change_
+    is "$(find config/changes -type f | wc -l)" 5
+}
