@@ -37,6 +37,7 @@ struct listing {
     struct zstat seen;
     guint n;        /* entries in the node */
     GArray *moving; /* struct reassignment_entry: those in progress, with their real targets */
+    bool is_unmet;  /* any_unmet() of its entries */
 };
 
 static void listing_clear(struct listing *l)
@@ -52,6 +53,19 @@ static void add_if_moving(GArray *entries, GHashTable *topics, struct mirror *m,
         reassignment_add(entries, topic, partition, target);
 }
 
+/* Returns whether the partition of any entry neither has its target nor moves to it. */
+static bool any_unmet(struct mirror *m, const GArray *entries)
+{
+    g_autoptr(GHashTable) topics = topic_cache_new();
+    for (guint i = 0; i < entries->len; i++) {
+        const struct reassignment_entry *e = &g_array_index(entries, struct reassignment_entry, i);
+        const struct partition_assignment *p = topic_cache_partition(topics, m, e->topic, e->partition, NULL);
+        if (!p || !partition_has_target(p, e->replicas))
+            return true;
+    }
+    return false;
+}
+
 static struct listing read_listing(struct mirror *m)
 {
     struct listing l = {.moving = reassignment_list_new()};
@@ -59,6 +73,7 @@ static struct listing read_listing(struct mirror *m)
     l.exists = mirror_get(m, REASSIGN_PARTITIONS, &data, &l.seen) == ZOK;
     g_autoptr(GArray) entries = reassignment_entries(data);
     g_autoptr(GHashTable) topics = topic_cache_new();
+    l.is_unmet = any_unmet(m, entries);
     for (l.n = 0; l.n < entries->len; l.n++) {
         const struct reassignment_entry *e = &g_array_index(entries, struct reassignment_entry, l.n);
         add_if_moving(l.moving, topics, m, e->topic, e->partition);
@@ -102,12 +117,29 @@ static int await_controller(const struct admin *a)
     return err != 0 ? err : query_catch_up(a->write->query);
 }
 
+/* Reads the node before it is rewritten. Another client may have created it a moment ago, and a rewrite would drop that
+ * client's plan. So if an entry is unmet, the controller first gets the time to read this node. */
+static int read_awaited_listing(const struct admin *a, struct listing *ret)
+{
+    int err = 0;
+    *ret = read_listing(a->mirror);
+    for (int64_t awaited = 0; err == 0 && ret->is_unmet && ret->seen.czxid != awaited;) {
+        awaited = ret->seen.czxid;
+        err = await_controller(a);
+        listing_clear(ret);
+        *ret = read_listing(a->mirror);
+    }
+    return err;
+}
+
 /* Makes the node list exactly the moves in progress among its entries and `more` (struct reassignment_entry). */
 static int update_listing(const struct admin *a, const GArray *more)
 {
     int err = query_catch_up(a->write->query);
     for (int round = 0; err == 0 && round < MAX_ROUNDS; round++) {
-        __attribute__((cleanup(listing_clear))) struct listing l = read_listing(a->mirror);
+        __attribute__((cleanup(listing_clear))) struct listing l = {0};
+        if ((err = read_awaited_listing(a, &l)) != 0)
+            break;
         g_autoptr(GHashTable) topics = topic_cache_new();
         bool has_stale = l.moving->len != l.n;
         for (guint i = 0; i < more->len; i++) {
@@ -137,7 +169,9 @@ static struct hand_over hand_over(const struct admin *a, const GArray *entries)
     g_autoptr(GArray) none = reassignment_list_new();
     struct hand_over h = {0};
     for (int round = 0; h.err == 0 && round < MAX_ROUNDS; round++) {
-        __attribute__((cleanup(listing_clear))) struct listing l = read_listing(a->mirror);
+        __attribute__((cleanup(listing_clear))) struct listing l = {0};
+        if ((h.err = read_awaited_listing(a, &l)) != 0)
+            break;
         int err = write_listing(a, &l, l.exists ? none : entries);
         *(l.exists ? &h.emptied : &h.stored) |= err == 0 || err == EINPROGRESS;
         h.watched = err == 0 && !l.exists;
@@ -165,22 +199,11 @@ static void add_moves(GArray *entries, const GArray *moves)
     reassignment_keep_last(entries);
 }
 
-/* Is there an entry whose partition neither has its target nor moves to it? */
-static bool is_ignored(struct mirror *m)
+/* Returns whether the controller has left the node unread. */
+static bool is_ignored(const struct admin *a)
 {
-    g_autoptr(Bytes) data = lookup_data(m, REASSIGN_PARTITIONS);
-    g_autoptr(GArray) entries = reassignment_entries(data);
-    g_autoptr(GHashTable) topics = topic_cache_new();
-    bool any_moves = false;
-    for (guint i = 0; i < entries->len; i++) {
-        const struct reassignment_entry *e = &g_array_index(entries, struct reassignment_entry, i);
-        const struct partition_assignment *p = topic_cache_partition(topics, m, e->topic, e->partition, NULL);
-        g_autoptr(BrokerIds) target = p ? broker_ids_without(p->replicas, p->removing) : NULL;
-        if (!target || !broker_ids_equal(target, e->replicas))
-            return true;
-        any_moves |= partition_is_moving(p);
-    }
-    return entries->len > 0 && !any_moves;
+    __attribute__((cleanup(listing_clear))) struct listing l = {0};
+    return read_awaited_listing(a, &l) == 0 && (l.is_unmet || (l.n > 0 && l.moving->len == 0));
 }
 
 static void report(const struct admin *a, const GArray *moves, struct hand_over h, struct plan *plan)
@@ -206,7 +229,8 @@ static void report(const struct admin *a, const GArray *moves, struct hand_over 
     }
 }
 
-/* Creating the node needs no broker. False: somebody else has created it. */
+/* Creating the node needs no broker. False: somebody else has created it, or has overwritten it before the controller
+ * read it. A version check cannot prevent that, because a new node starts at version 0 again. */
 static bool first_plan(const struct admin *a, const GArray *moves, struct plan *plan)
 {
     g_autoptr(GArray) entries = reassignment_list_new();
@@ -215,9 +239,12 @@ static bool first_plan(const struct admin *a, const GArray *moves, struct plan *
     struct hand_over h = {.err = err, .stored = err == EINPROGRESS, .watched = err == 0};
     if (err == EAGAIN)
         return false;
-    if (err == 0 && await_controller(a) == 0 && is_ignored(a->mirror)) { /* somebody removed an earlier plan by hand */
+    bool is_awaited = err == 0 && await_controller(a) == 0;
+    if (is_awaited && is_ignored(a)) { /* somebody removed an earlier plan by hand */
         h = hand_over(a, entries);
         h.stored |= !h.emptied;
+    } else if (is_awaited && any_unmet(a->mirror, entries)) {
+        return false;
     }
     report(a, moves, h, plan);
     return true;

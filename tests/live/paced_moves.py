@@ -3,9 +3,10 @@ import contextlib
 import json
 import subprocess
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 from slow_moves import has_arrived, has_no_lists, has_rates, slow_topics
-from story import EXTENDED, PATIENCE, PLAN, equal, find, story, write_moves
+from story import EXTENDED, PATIENCE, PLAN, equal, find, story, story_on, write_moves
 from throttles import THROTTLE
 
 NEEDS = 'primary', 'real'
@@ -114,7 +115,22 @@ def a_plan_goes_on_when_its_destination_returns(c):
         is_finished(c, 'resumed', '2/2/2/2/2')
 
 
-STORIES = [a_plan_stays_within_the_limit_and_settled_waits_for_all_of_it, rm_drops_the_waiting_moves,
+@story_on('zk')
+def two_mounts_lose_none_of_each_others_moves(c):
+    """Empty partitions move at once, so each mount often finds a znode that the other has just created."""
+    topics, partitions = ('rival1', 'rival2'), 60
+    c.given(*(f'create {topic} ' + '/'.join('1' * partitions) for topic in topics))
+    with c.second_mount(topics[0], c.source, 'write') as left, c.second_mount(topics[1], c.source, 'write') as right:
+        with ThreadPoolExecutor() as pool:
+            list(pool.map(lambda mount: mount.sh(
+                f'echo 1 > .state/admin/max_moves; {write_all(mount.name, partitions)}; cat .state/settled'), (left, right)))
+        for mount in left, right:
+            c.shows(f'replicas {mount.name}', '/'.join('2' * partitions))
+    c.given(*(f'delete {topic}' for topic in topics))
+
+
+STORIES = [two_mounts_lose_none_of_each_others_moves,
+           a_plan_stays_within_the_limit_and_settled_waits_for_all_of_it, rm_drops_the_waiting_moves,
            a_waiting_move_whose_assignment_has_changed_is_skipped,
            an_unmount_drops_the_waiting_moves_and_the_same_plan_continues]
 if EXTENDED:  # A restart takes long.
