@@ -39,16 +39,18 @@ P
         cat "$M/.state/settled"
         cp "$M/.state/events" "$W/events"
         umount "$M"
-        # the daemon writes the count last, after it has released the store
-        timeout 30 grep -q "^<30>.* suppressed$" < <(tail -n +1 -s 0.1 --pid=$$ -f "$W/syslog")'
+        # Each event is there or counted. A slow run has several counts, and the last can come after the unmount.
+        missing=$(wc -l <"$W/events")
+        while ((missing > 0)); do
+            read -r -t 30 line || { echo "$missing events are missing"; exit 1; }
+            [[ $line == "<30>"* ]] || continue
+            [[ $line =~ ([0-9]+)\ similar\ messages\ were\ suppressed$ ]] || true
+            missing=$((missing - ${BASH_REMATCH[1]:-1}))
+        done < <(tail -n +1 -s 0.1 --pid=$$ -f "$W/syslog")'
     grep -Eq "^<29>.* kafkafs\[[0-9]+\]: $C is mounted at $M\$" "$W/syslog"
     grep -q '^<28>.*: EINVAL /config/topics/t: "x" is neither JSON nor key=value$' "$W/syslog"
     grep -q '^<30>.*: broker 1 registered' "$W/syslog"
-    # each event is there or counted
-    written=$(grep '^<30>' "$W/syslog" | grep -vc 'suppressed$')
-    left_out=$(awk '/^<30>.* suppressed$/ { sum += $(NF - 4) } END { print sum }' "$W/syslog")
-    [ "$left_out" -gt 0 ]
-    [ $((written + left_out)) -ge "$(wc -l <"$W/events")" ]
+    grep -q '^<30>.* suppressed$' "$W/syslog"
 }
 
 @test "-o log= says what is kept" {
