@@ -29,6 +29,11 @@ struct check_report *check_with_survey(const struct state_file *f, const struct 
             .suspects = suspects});
 }
 
+static bool is_clean(const struct check_report *report)
+{
+    return report->findings->len == 0 && report->sequence->len == 0;
+}
+
 /* Work in progress can look like a fault. So a report counts if the tree has not changed since the hosted brokers
  * finished their work. In a busy cluster, only the findings that outlast that work several times count. */
 struct check_report *check_settled(struct state_file *f, char **ret_failure)
@@ -44,15 +49,16 @@ struct check_report *check_settled(struct state_file *f, char **ret_failure)
         struct check_report *earlier = report;
         report = check_with_survey(f, survey, NULL);
         bool is_exact = is_settled && mirror_zxid(f->query->tree) == zxid;
+        /* This comes before the filter, which also drops a lasting finding whose znode has just changed. */
+        bool is_last = is_exact || is_clean(report) || round == ROUNDS;
         if (earlier && !is_exact) {
             check_report_free(report);
             report = check_with_survey(f, survey, earlier->keys);
         }
         check_report_free(earlier);
-        bool is_clean = report->findings->len == 0 && report->sequence->len == 0;
-        if (!is_exact && !is_clean && round < ROUNDS)
+        if (!is_last)
             continue;
-        if (!is_clean && !is_settled)
+        if (!is_clean(report) && !is_settled)
             query_fail(f->query, EBUSY, "the brokers are still busy; read .state/settled, and try again");
         if (ret_failure && survey)
             *ret_failure = g_strdup(survey->failure);

@@ -30,6 +30,7 @@ store() { put "config/$1" "{\"version\":1,\"config\":{\"$2\":\"$3\"}}"; }
 inject() {
     needs_ptrace
     needs_to_trace_others
+    : >"$W/strace" # An earlier tracer has written to it too.
     strace -f -p "$DAEMON" "$@" -o /dev/null 2>"$W/strace" 3>&- &
     TRACER=$!
     until_says '*attached*' cat "$W/strace"
@@ -252,6 +253,24 @@ doom() {
     MOUNTED=
     eval "$(sed -n 's/^ *# \(rm .*\)/\1/p' .state/check)"
     rows
+}
+
+# With a slow disk, the registration changes while the check waits for the broker. It is the znode of the finding.
+@test "the check keeps a finding of a broker that is just stopping or starting" {
+    needs_root 'mount a disk'
+    start -o notify
+    doom t 600000
+    mkdir "$DOOMED/inner"
+    mount -t tmpfs none "$DOOMED/inner"
+    MOUNTED=$DOOMED/inner
+    remount --wait=none
+    inject -e trace=fsync,fdatasync -e inject=fsync,fdatasync:delay_enter=50000
+    for state in stopped running; do
+        echo $state >.state/brokers/1/state
+        is "$state $(grep -c log-dir-undeleted .state/check)" "$state 1"
+        until_says $state broker_state 1
+    done
+    heal
 }
 
 @test "a delayed removal that fails is reported, and EIO takes the log dir offline" {
