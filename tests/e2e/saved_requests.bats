@@ -44,7 +44,8 @@ copies() {
         remount_with $option
         copies 'cp -r "$0/." . && cat .state/settled'
         copies 'cp -a "$0/." . && cat .state/settled'
-        copies 'tar -C "$0" -c . | tar -x && cat .state/settled'
+        # In another order, the copy starts a move, and tar fails if its plan vanishes just before tar removes it.
+        copies 'tar -C "$0" --sort=name -c . | tar -x && cat .state/settled'
         copies 'rsync -a "$0/" . && cat .state/settled'
     done
 }
@@ -63,6 +64,21 @@ copies() {
     plan file 3 >"$S/admin/reassign_partitions"
     cp -r "$S/admin" .
     is "$(replicas_on_disk file)" 3/file-0
+}
+
+# tar removes a file that exists, and the removal of this one is a cancel.
+# bats test_tags=kernel
+@test "a saved plan cancels no running move" {
+    kill_broker 3
+    plan dir 3 >admin/reassign_partitions
+    for copy in 'cp -r "$0/." .' 'rsync -a "$0/" .' 'tar -C "$0" -c . | tar -x'; do
+        sh -c "$copy" "$S"
+        is "$(<admin/reassign_partitions)" "$(plan dir 3)" "after $copy"
+    done
+    plan file 3 >"$S/admin/reassign_partitions"
+    tar -C "$S" -c . | tar -x
+    start_broker 3
+    is "$(replicas_on_disk dir) $(replicas_on_disk file)" '3/dir-0 3/file-0'
 }
 
 @test "a file that is copied by name is a request" {

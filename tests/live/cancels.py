@@ -53,6 +53,16 @@ def only_rm_cancels_the_move_of_an_earlier_mount_and_its_rate_goes_to_the_undo_s
         has_rates(c, None)
 
 
+@story_on(PROMPT_CONFIGS)
+def tar_cancels_no_move_without_the_guards(c):
+    with slow_topics(c, 'untarred'):
+        start_in_earlier_mount(c, 'untarred')
+        c.mount('noguard')
+        c.sh(f'{shlex.quote(str(REPLACE))} tar {PLAN} "$(cat {PLAN})"')
+        equal(c.ask('moves'), 'untarred-0')
+        is_throttled(c, 'untarred', 1000)
+
+
 @story_on('kafka', PROMPT_CONFIGS)
 def a_cancel_removes_the_throttle_of_the_tool_of_kafka(c):
     with slow_topics(c, 'tool_cancelled'):

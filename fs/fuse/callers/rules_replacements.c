@@ -73,11 +73,19 @@ enum removal_state rules_removal(struct history *h, struct operation *op)
 
 /* ---- between the removal and the write ---- */
 
-/* No later write can undo a cancellation, so it is refused before the program shows what it meant. */
+/* No later write can undo a cancellation, so a guard refuses it before the program shows what it meant. Without guards,
+ * a copier is told that the file is gone, and its plan joins the running one. rsync replaces by renaming. */
 void rule_replaced_plan(struct history *h, struct operation *op, struct ruling *r)
 {
-    if (!op->mount->policy->guard || !operation_is_on(op, PATH_CANCELS))
+    if (op->mount->is_raw || !operation_is_on(op, PATH_CANCELS))
         return;
+    if (!op->mount->policy->guard) {
+        if (op->file.exists && operation_runs(op, PROGRAM_COPIER) && !operation_runs(op, PROGRAM_RSYNC)) {
+            history_note_removal(h, history_add(h, op, OPERATION_UNLINK, op->file.path), ON_PRETENDED);
+            r->type = RULING_PRETEND_DONE;
+        }
+        return;
+    }
     enum git_command git = history_command(h, op)->git;
     bool replaces = operation_runs(op, PROGRAM_REPLACER) || operation_runs(op, PROGRAM_COPIER) ||
                     operation_runs(op, PROGRAM_PATCH) || operation_runs(op, PROGRAM_VIM) || git == GIT_PATCH ||
