@@ -34,6 +34,18 @@ def only_a_dir_that_changes_nothing_is_accepted(c):
     c.shows('count placed', '100')
 
 
+def disks(c):
+    """The broker, the bytes of its replicas and the capacity of each log dir."""
+    return sorted(tuple(map(int, row.split())) for row in c.sh("cut -d' ' -f1,2,4 .state/tables/disks").splitlines())
+
+
+def has_disks_between(before, copied, c):
+    """A running consumer makes the internal topics grow while the cluster is cloned."""
+    for old, (broker, used, capacity), now in zip(before, copied, disks(c), strict=True):
+        equal((broker, capacity), (now[0], now[2]))
+        assert old[1] <= used <= now[1], f'broker {broker}: expected {old[1]} to {now[1]} bytes, got {used}'
+
+
 def a_clone_with_offsets_has_the_same_log_dirs_and_groups(c):
     c.topic('spread', '1/1/1')
     for partition in range(3):
@@ -43,9 +55,9 @@ def a_clone_with_offsets_has_the_same_log_dirs_and_groups(c):
     if has_share_groups:
         c.given('share workers spread')
         eventually(lambda: c.sh('grep . .state/groups/workers/members'))
-    disks = "cut -d' ' -f1,2,4 .state/tables/disks"
+    before = disks(c)
     with clone_of(c, 'with-offsets', '--with-offsets') as (clone, report):
-        equal(sorted(clone.sh(disks).splitlines()), sorted(c.sh(disks).splitlines()))
+        eventually(lambda: has_disks_between(before, disks(clone), c))
         # The encoded name of a/b is the id of the other group.
         rows = 'grep ^a% .state/tables/offsets'
         equal(clone.sh(rows), 'a%252Fb spread 1 2 10 8\na%2Fb spread 0 1 1 0')
