@@ -11,9 +11,10 @@
 #include <unistd.h>
 #include "fs/base/clock.h"
 
-enum { REPORT_INTERVAL_MS = 60000 };
+enum { REPORT_INTERVAL_MS = 60000, LOOPBACK_INDEX = 1 };
 
-/* Finds the owner of the socket at the other end of `fd`. A lookup by IPv4 addresses also finds a dual-stack socket.
+/* Finds the owner of the socket at the other end of `fd`. A lookup by IPv4 addresses also finds a dual-stack socket,
+ * and a lookup on `lo` also finds a socket that is bound to no interface.
  * Returns 0 or an errno, which is ENOTCONN if the client has gone. */
 static int find_owner(int fd, uid_t *ret)
 {
@@ -31,6 +32,7 @@ static int find_owner(int fd, uid_t *ret)
                             .idiag_dport = server.sin_port,
                             .idiag_src = {client.sin_addr.s_addr},
                             .idiag_dst = {server.sin_addr.s_addr},
+                            .idiag_if = LOOPBACK_INDEX,
                             .idiag_cookie = {INET_DIAG_NOCOOKIE, INET_DIAG_NOCOOKIE}}}};
     struct {
         struct nlmsghdr header;
@@ -48,7 +50,7 @@ static int find_owner(int fd, uid_t *ret)
         return err != 0 ? err : response.failure.error < 0 ? -response.failure.error : EPROTO;
     /* A socket that its program has closed can show uid 0, and the lookup can also find a listener on the same port. */
     *ret = response.found.idiag_uid;
-    return response.found.idiag_state == TCP_ESTABLISHED && response.found.idiag_inode != 0 ? 0 : ENOTCONN;
+    return response.found.idiag_state != TCP_LISTEN && response.found.idiag_inode != 0 ? 0 : ENOTCONN;
 }
 
 /* A user namespace shows all users whom it does not map as the overflow uid, so that uid identifies nobody there. */

@@ -41,6 +41,7 @@ struct connection {
     bool busy;       /* a request has been handed over */
     bool stepping;   /* step() runs, and goes on after an answer */
     bool has_unread; /* More has arrived while it is busy. Most clients wait, so the awaited events rarely change. */
+    bool has_ended;  /* The client has closed its sending side while it is busy. It may have gone, or may still read. */
     uint32_t awaited_events;
 };
 
@@ -227,9 +228,9 @@ static void step(struct connection *c)
     while (handle_next(c));
     c->stepping = false;
     if (c->fd >= 0) {
-        /* While a request is in work nothing is read, but it is noticed if the client goes away. */
+        /* While a request is in work nothing is read, but it is noticed if the client stops sending. */
         struct epoll_event ev = {.data.ptr = c};
-        ev.events = c->out->len > 0 ? EPOLLOUT : c->has_unread ? EPOLLRDHUP : EPOLLIN;
+        ev.events = c->out->len > 0 ? EPOLLOUT : !c->has_unread ? EPOLLIN : c->has_ended ? EPOLLHUP : EPOLLRDHUP;
         if (ev.events != c->awaited_events && epoll_ctl(c->network->epoll_fd, EPOLL_CTL_MOD, c->fd, &ev) == 0)
             c->awaited_events = ev.events;
     }
@@ -264,8 +265,10 @@ static void read_in(struct connection *c)
 static void on_connection(struct connection *c, uint32_t events)
 {
     connection_ref(c);
-    if (events & (EPOLLERR | EPOLLHUP | EPOLLRDHUP))
+    if (events & (EPOLLERR | EPOLLHUP))
         close_connection(c);
+    else if (events & EPOLLRDHUP)
+        c->has_ended = true;
     else if ((events & EPOLLIN) && c->busy)
         c->has_unread = true;
     else if (events & EPOLLIN)
@@ -280,6 +283,15 @@ static int32_t port_in(const struct sockaddr_storage *at)
                                            : ((const struct sockaddr_in *)at)->sin_port);
 }
 
+/* At the limit, a connection whose client may have gone gives way. */
+static bool make_room(struct network *n)
+{
+    for (guint i = 0; n->connections->len >= MAX_CONNECTIONS && i < n->connections->len; i++)
+        if (((struct connection *)n->connections->pdata[i])->has_ended)
+            close_connection(n->connections->pdata[i]);
+    return n->connections->len < MAX_CONNECTIONS;
+}
+
 static void on_listener(struct network *n, struct listener *l)
 {
     struct sockaddr_storage at = {0};
@@ -292,7 +304,7 @@ static void on_listener(struct network *n, struct listener *l)
         g_usleep(10000); /* it stays at the door, and would be announced again at once */
     if (fd < 0)
         return;
-    if (n->connections->len >= MAX_CONNECTIONS || !n->config.admits(n->config.ctx, l->broker, fd)) {
+    if (!n->config.admits(n->config.ctx, l->broker, fd) || !make_room(n)) {
         close(fd);
         return;
     }

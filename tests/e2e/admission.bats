@@ -85,6 +85,49 @@ s.sendall(struct.pack(">i", len(request)) + request)'
     is "$(ls "$M/brokers/topics") $(<"$M/.state/errors")" 'b '
 }
 
+# The client queues a Metadata request and a CreateTopics request, whose response takes a while, and closes its sending
+# side. The daemon is paused until then. With a third argument, the client binds its socket to that interface.
+HALF_CLOSED='
+import os, signal, socket, struct, sys
+s = socket.socket()
+if len(sys.argv) > 3:
+    s.setsockopt(socket.SOL_SOCKET, socket.SO_BINDTODEVICE, sys.argv[3].encode())
+s.settimeout(30)
+s.connect(("127.0.0.1", int(sys.argv[1])))
+name = b"t%d" % os.getpid()
+create = struct.pack(">hhihih", 19, 0, 8, -1, 1, len(name)) + name + struct.pack(">ihiii", 1, 3, 0, 0, 30000)
+for request in struct.pack(">hhihi", 3, 1, 7, -1, 0), create:
+    s.sendall(struct.pack(">i", len(request)) + request)
+s.shutdown(socket.SHUT_WR)
+os.kill(int(sys.argv[2]), signal.SIGCONT)
+try:
+    print("served" if s.makefile("rb").read().endswith(name + bytes(2)) else "closed")
+except ConnectionError:
+    print("closed")'
+
+@test "the owner's client is served if it has closed its sending side, or is bound to lo" {
+    local port interface
+    start_kafkafs
+    port=$(field "$M/brokers/ids/1" .port)
+    for interface in '' lo; do
+        pause "$DAEMON"
+        is "$(python3 -c "$HALF_CLOSED" "$port" "$DAEMON" $interface)" served "interface '$interface'"
+        resume
+    done
+}
+
+@test "clients that have left while a fault holds their requests do not use up the connections" {
+    start_kafkafs
+    echo 'Metadata hold' >>"$M/.state/faults"
+    python3 -c '
+import socket, struct, sys
+for _ in range(600):
+    with socket.create_connection(("127.0.0.1", int(sys.argv[1])), timeout=30) as s:
+        s.sendall(struct.pack(">ihhih", 10, 18, 0, 7, -1) + struct.pack(">ihhihi", 14, 3, 1, 8, -1, 0))
+        assert s.recv(65536)' "$(field "$M/brokers/ids/1" .port)"
+    is "$(connect_as 0)" served
+}
+
 @test "if the kernel does not tell the owner, nobody is admitted" {
     needs_ptrace
     start_kafkafs
