@@ -33,6 +33,9 @@ lmdb = dependency('lmdb', required: false)
 if not lmdb.found()
     lmdb = cc.find_library('lmdb', has_headers: 'lmdb.h')
 endif
+if cc.get_define('MDB_VERSION_MAJOR', prefix: '#include <lmdb.h>', dependencies: lmdb) != '0'
+    error('LMDB 1.0 and later cannot open kafkafs\'s store; install LMDB 0.9')
+endif
 cjson = dependency('libcjson')
 yajl = dependency('yajl')
 zlib = dependency('zlib')

@@ -88,6 +88,20 @@ compilations() {
     run ! is_missing $(sed -n 's/^build liblmdb-dev //p' "$ROOT/tests/lib/packages")
 }
 
+@test "the build and the start refuse LMDB 1.0" {
+    mkdir include
+    printf '%s\n' '#include_next <lmdb.h>' '#undef MDB_VERSION_MAJOR' '#define MDB_VERSION_MAJOR 1' >include/lmdb.h
+    CPPFLAGS=-I$PWD/include run ! meson setup real "$ROOT" -Dtests=false
+    [[ $output == *'LMDB 1.0 and later cannot open'* ]]
+    echo 'char *mdb_version(int *major, int *minor, int *patch) { *major = 1; *minor = 0; return ""; }' >version.c
+    cc -shared -fPIC -o version.so version.c
+    LD_PRELOAD=$PWD/version.so run ! "$ROOT/build/kafkafs" --load cluster <<</
+    [[ $output == *'LMDB 1.0 cannot open'* ]]
+    "$ROOT/build/kafkafs" --load cluster <<</
+    LD_PRELOAD=$PWD/version.so run ! "$ROOT/build/kafkafs" --dump cluster
+    [[ $output == *'LMDB 1.0 cannot open'* ]]
+}
+
 # interrupt TEXT COMMAND...: runs the command on a terminal, and presses Ctrl-C when the text is there and something has
 # begun to read the FIFO ./stall. It returns the command's status, and fails if that reader stays.
 interrupt() {

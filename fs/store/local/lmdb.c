@@ -335,6 +335,10 @@ static int read_meta_record(struct lmdb_backend *l)
 
 static int new_backend(const char *dir, bool create, bool read_only, struct lmdb_backend **ret, char **ret_why)
 {
+    int major, minor;
+    mdb_version(&major, &minor, NULL);
+    if (major > 0)
+        return explain(-ENOTSUP, ret_why, "LMDB %d.%d cannot open kafkafs's store; install LMDB 0.9", major, minor);
     struct lmdb_dir d;
     int err = lmdb_dir_open(dir, create, read_only, &d, ret_why);
     if (err < 0)
