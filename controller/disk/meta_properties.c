@@ -41,20 +41,6 @@ int meta_properties_write(struct log_dir *d, int32_t broker_id, const char *clus
     return log_dir_write_file(d, "meta.properties", text, strlen(text));
 }
 
-static bool sets_equal(GHashTable *a, GHashTable *b)
-{
-    GHashTableIter it;
-    gpointer k, v;
-
-    if (g_hash_table_size(a) != g_hash_table_size(b))
-        return false;
-    g_hash_table_iter_init(&it, a);
-    while (g_hash_table_iter_next(&it, &k, &v))
-        if (g_strcmp0(g_hash_table_lookup(b, k), v) != 0)
-            return false;
-    return true;
-}
-
 static int check_set(GHashTable *set, const char *path, const char *cluster_id, int32_t *broker_id, char **ret_why)
 {
     const char *version = g_hash_table_lookup(set, "version");
@@ -71,8 +57,8 @@ static int check_set(GHashTable *set, const char *path, const char *cluster_id, 
     if (id && (!g_ascii_string_to_signed(id, 10, 0, INT32_MAX, &stored, NULL)))
         return explain(-EINVAL, ret_why, "%s/meta.properties: invalid broker.id '%s'", path, id);
     if (id && *broker_id >= 0 && stored != *broker_id)
-        return explain(-EINVAL, ret_why, "%s/meta.properties: belongs to broker %s, but the configured broker.id is %d",
-                path, id, *broker_id);
+        return explain(-EINVAL, ret_why, "%s/meta.properties: belongs to broker %s, but this is broker %d", path, id,
+                *broker_id);
     if (id)
         *broker_id = (int32_t)stored;
     return 0;
@@ -81,20 +67,21 @@ static int check_set(GHashTable *set, const char *path, const char *cluster_id, 
 int meta_properties_check(
         const GPtrArray *sets, char *const *paths, const char *cluster_id, int32_t *broker_id, char **ret_why)
 {
-    GHashTable *first = NULL;
-    guint first_at = 0;
+    g_autoptr(GHashTable) owners = g_hash_table_new(g_str_hash, g_str_equal); /* directory.id -> path */
+    int rc = 0;
 
-    for (guint i = 0; i < sets->len; i++) {
+    for (guint i = 0; rc == 0 && i < sets->len; i++) {
         GHashTable *set = g_ptr_array_index(sets, i);
         if (!set)
             continue;
-        if (first && !sets_equal(first, set))
-            return explain(
-                    -EINVAL, ret_why, "%s/meta.properties and %s/meta.properties differ", paths[first_at], paths[i]);
-        if (!first) {
-            first = set;
-            first_at = i;
-        }
+        char *id = g_hash_table_lookup(set, "directory.id");
+        const char *other = id ? g_hash_table_lookup(owners, id) : NULL;
+        if (other)
+            return explain(-EINVAL, ret_why, "%s/meta.properties and %s/meta.properties have the same directory.id",
+                    other, paths[i]);
+        if (id)
+            g_hash_table_insert(owners, id, paths[i]);
+        rc = check_set(set, paths[i], cluster_id, broker_id, ret_why);
     }
-    return first ? check_set(first, paths[first_at], cluster_id, broker_id, ret_why) : 0;
+    return rc;
 }

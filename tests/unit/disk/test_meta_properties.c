@@ -47,8 +47,14 @@ static void rules(void **state)
             {"version=0\nbroker.id=-1\ncluster.id=" CLUSTER, NULL, 3, -2, "'-1'"},
             {"version=0\nbroker.id=3\ncluster.id=" CLUSTER, "version=0\nbroker.id=3\ncluster.id=" CLUSTER, 3, 3, NULL},
             {"version=0\nbroker.id=3\ncluster.id=" CLUSTER, "version=0\nbroker.id=4\ncluster.id=" CLUSTER, 3, -2,
-                    "differ"},
-            {"version=0\nbroker.id=3\ncluster.id=" CLUSTER, "version=0\nbroker.id=3", 3, -2, "differ"},
+                    "/d/1/meta.properties: belongs to broker 4"},
+            {"broker.id=4", "broker.id=3", -1, -2, "/d/1/meta.properties: belongs to broker 3, but this is broker 4"},
+            {"broker.id=3", "broker.id=3\ncluster.id=other", 3, -2, "cluster other"},
+            {"version=0\nbroker.id=3\ncluster.id=" CLUSTER, "version=0\nbroker.id=3", 3, 3, NULL},
+            /* Since Kafka 3.7, each log dir has an id of its own. */
+            {"broker.id=3\ndirectory.id=a", "broker.id=3\ndirectory.id=b", 3, 3, NULL},
+            {"broker.id=3\ndirectory.id=a", "broker.id=3", 3, 3, NULL},
+            {"broker.id=3\ndirectory.id=a", "broker.id=3\ndirectory.id=a", 3, -2, "the same directory.id"},
     };
     char one[] = "/d/0", two[] = "/d/1";
     char *paths[] = {one, two};
