@@ -70,12 +70,25 @@ int cluster_files_missing(int n, const GPtrArray *files, GArray **ret, char **re
     return 0;
 }
 
-int32_t cluster_files_guess_id(const char *file)
+static bool read_values(const char *file, GHashTable *values)
 {
     g_autofree char *dir = g_path_get_dirname(file);
-    g_autoptr(GHashTable) values = properties_new();
     g_autoptr(GHashTable) unresolved = properties_new();
-    if (settings_file_read(file, dir, values, unresolved, NULL) < 0)
+    return settings_file_read(file, dir, values, unresolved, NULL) >= 0;
+}
+
+bool cluster_files_may_be_broker(const char *file)
+{
+    g_autoptr(GHashTable) values = properties_new();
+    return g_str_has_suffix(file, ".properties") &&
+           (!read_values(file, values) || g_hash_table_contains(values, "broker.id") ||
+                   g_hash_table_contains(values, "log.dirs") || g_hash_table_contains(values, "log.dir"));
+}
+
+int32_t cluster_files_guess_id(const char *file)
+{
+    g_autoptr(GHashTable) values = properties_new();
+    if (!read_values(file, values))
         return -1;
     const char *id = g_hash_table_lookup(values, "broker.id");
     if (!id)

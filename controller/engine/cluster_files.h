@@ -11,6 +11,8 @@ int cluster_files_make(const char *dir, int32_t id, struct broker_config **ret, 
 /* `--brokers=N`: those of the brokers 1 to N that have none of `files` (int32_t, owned by the caller). -EINVAL with one
  * line: with these files there cannot be just N. */
 int cluster_files_missing(int n, const GPtrArray *files, GArray **ret, char **ret_why);
+/* Returns whether this properties file names a broker or a log dir, or cannot be read. */
+bool cluster_files_may_be_broker(const char *file);
 /* The broker.id that a file, good or not, says; -1: none can be told. */
 int32_t cluster_files_guess_id(const char *file);
 /* The first file of the directory that says this id, newly allocated; NULL: none does. */

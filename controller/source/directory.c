@@ -58,7 +58,11 @@ static int check(const struct source *s, char **ret_why)
     if (o->chroot && o->use != SOURCE_READ)
         return explain(-EINVAL, ret_why,
                 "%s: --chroot is not supported for a mount or --load of a cluster directory; " EXTRACT, o->source);
-    return new_store_check(s->name, o->broker_paths, ret_why);
+    int rc = new_store_check(s->name, o->broker_paths, ret_why);
+    bool names_brokers = o->brokers || (o->broker_paths && o->broker_paths->len > 0);
+    return rc == 0 && o->use == SOURCE_MOUNT && !o->read_only && !names_brokers
+                   ? new_store_check_unused(s->name, ret_why)
+                   : rc;
 }
 
 static char *store_dir(const struct source *s)

@@ -117,3 +117,21 @@ int new_store_check(const char *dir, const GPtrArray *broker_files, char **ret_w
     g_clear_pointer(&s.own, g_ptr_array_unref);
     return s.rc;
 }
+
+int new_store_check_unused(const char *dir, char **ret_why)
+{
+    if (cluster_dir_has_store(dir) || has_unreadable_store(dir))
+        return 0;
+    g_autoptr(GDir) d = g_dir_open(dir, 0, NULL);
+    g_autofree char *lock = g_build_filename(dir, "metadata", "lock", NULL);
+    bool has_begun = g_file_test(lock, G_FILE_TEST_EXISTS), has_files = false; /* A first start can be interrupted. */
+    for (const char *name; d && (name = g_dir_read_name(d));) {
+        g_autofree char *path = g_build_filename(dir, name, NULL);
+        if (cluster_files_may_be_broker(path))
+            return 0;
+        has_files |= !g_str_equal(name, "lost+found") && !(has_begun && g_str_equal(name, "metadata"));
+    }
+    return has_files
+                   ? explain(-ENOTEMPTY, ret_why, "%s: it has files, but no cluster; --brokers=N makes one there", dir)
+                   : 0;
+}

@@ -234,6 +234,23 @@ EOF
     is "$(cd "$W/new/one"; echo *.properties)" "server-1.properties server-2.properties server-3.properties x.properties"
 }
 
+@test "a directory that has only other files becomes a cluster only with --brokers or -b" {
+    local name
+    mkdir -p "$W"/{text,hidden/.git,java,nested/metadata,disk/lost+found}
+    echo text >"$W/text/notes"
+    echo org.gradle.caching=true >"$W/java/gradle.properties"
+    before=$(everything "$W"/{text,hidden,java,nested})
+    for name in text hidden java nested; do
+        start_refused 'it has files, but no cluster; --brokers=N' "$W/$name" "$M"
+        start_refused 'it has files, but no cluster' --run "$W/$name" -- true
+    done
+    is "$(everything "$W"/{text,hidden,java,nested})" "$before"
+    "$KAFKAFS" --run "$W/disk" -- true 3>&-
+    "$KAFKAFS" --brokers=1 --run "$W/text" -- true 3>&-
+    "$KAFKAFS" -b "$C/server-1.properties" --run "$W/hidden" -- true 3>&-
+    "$KAFKAFS" --run "$W/hidden" -- true 3>&-
+}
+
 @test "a directory without brokers mounts, with one warning that names --brokers=N" {
     local warning='this cluster has no brokers, .* --brokers=N$'
     mkdir "$W/notes"
