@@ -316,6 +316,7 @@ struct check_report *check_run(const struct check_source *source)
     check_configs(&c);
     check_quotas(&c);
     check_access(&c);
+    check_foreign_forms(&c);
     check_unclean_elections(&c);
     finish_cures(&c);
 

@@ -195,6 +195,7 @@ void check_markers(struct check *c);
 void check_configs(struct check *c);
 void check_quotas(struct check *c);
 void check_access(struct check *c);
+void check_foreign_forms(struct check *c); /* after all that can find a value to be broken */
 void check_leftovers(struct check *c);
 void check_held_names(struct check *c);
 /* Keeps the steps of all other rules from causing an unclean election in a hosted partition that has no leader. */
