@@ -98,7 +98,7 @@ compilations() {
     LD_PRELOAD=$PWD/version.so run ! "$ROOT/build/kafkafs" --load cluster <<</
     [[ $output == *'LMDB 1.0 cannot open'* ]]
     "$ROOT/build/kafkafs" --load cluster <<</
-    LD_PRELOAD=$PWD/version.so run ! "$ROOT/build/kafkafs" --dump cluster
+    LD_PRELOAD=$PWD/version.so run ! "$ROOT/build/kafkafs" --cat cluster .state/status
     [[ $output == *'LMDB 1.0 cannot open'* ]]
 }
 
