@@ -204,7 +204,11 @@ void record_close(const struct request *request, struct plan *plan)
     enum op_type type = creates ? OP_CREATE : OP_SET;
     if (request->type == REQ_UNLINK || request->type == REQ_RMDIR)
         type = OP_DELETE;
-    r->heading = change_text(type, path + 1);
+    if (type != OP_DELETE && path_child_of(path, "/admin/delete_topics"))
+        r->heading = g_strconcat("deleted topic ", path_name(path), NULL);
+    else
+        r->heading =
+                strcmp(path, "/admin/delete_topics") == 0 ? g_strdup("deleted topics") : change_text(type, path + 1);
     if (r->sent || !waits)
         g_ptr_array_add(r->changes, change_text(type, path));
     if (creates) { /* Do not list a name that the logged path already ends with. */

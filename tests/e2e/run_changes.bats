@@ -45,8 +45,13 @@ changed .state/admin/topics: new: partitions 2 -> 3
 changed .state/admin/topics: new: flush.ms 7 -> 8
 created admin/reassign_partitions: orders-0 [1,2] -> [2,1]
 changed .state/groups/g/offsets: orders-0 none -> 0
-created admin/delete_topics/new
+deleted topic new
 END
+}
+
+@test "a list of deletions names its topics" {
+    topic other '{"0":[1]}'
+    is "$(told write 'echo "{\"topics\":[\"other\",\"orders\"]}" >admin/delete_topics/.data')" 'deleted topics: orders, other'
 }
 
 @test "no line shows a secret" {
