@@ -24,8 +24,9 @@ void mover_forget_ended_batch(struct mover *m)
         g_hash_table_remove_all(m->moved_topics);
     if (g_hash_table_size(m->batch) == 0)
         return;
-    g_autoptr(GArray) moves = list_own_moves(m);
-    if (moves->len == 0)
+    /* Without a throttle, reconciler_begin_write() has just forgotten the ended moves. */
+    g_autoptr(GArray) moves = m->is_active ? list_own_moves(m) : NULL;
+    if ((moves ? moves->len : g_hash_table_size(m->state.started.moves)) == 0)
         g_hash_table_remove_all(m->batch);
 }
 
