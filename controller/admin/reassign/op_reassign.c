@@ -107,6 +107,24 @@ static void warn_of_others_moves(const struct admin *a, const struct batch *b, s
     plan_warn(plan, "this cancels moves that this mount did not start: %s", list);
 }
 
+/* A plan that sends a running move back to its original brokers, as an undo script does, ends that move like a cancel.
+ * So it removes the move's throttle too. */
+static void prepare_reversals(const struct admin *a, const struct batch *b, struct plan *plan)
+{
+    g_autoptr(GArray) reversed = reassignment_list_new();
+    for (guint i = 0; i < b->moves->len; i++) {
+        const struct move *m = &g_array_index(b->moves, struct move, i);
+        const struct partition_assignment *p = partition_of(a, b, m);
+        g_autoptr(BrokerIds) origin = broker_ids_without(p->replicas, p->adding);
+        g_autoptr(BrokerIds) copies = broker_ids_without(m->target, origin);
+        g_autoptr(BrokerIds) running = broker_ids_without(p->replicas, p->removing);
+        if (p->adding->n > 0 && copies->n == 0)
+            reassignment_add(reversed, m->topic, m->partition, running);
+    }
+    if (reversed->len > 0)
+        mover_prepare_cancel(a, reversed, b->topics, plan);
+}
+
 static void prepare(const struct admin *a, void *state, struct plan *plan)
 {
     struct batch *b = state;
@@ -151,6 +169,8 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         warn_of_others_moves(a, b, plan);
     if (cancels && b->write && plan->type == PLAN_TXN)
         mover_prepare_cancel(a, b->entries, b->topics, plan);
+    if (b->kind == BATCH_PLAN && b->write && plan->type == PLAN_TXN)
+        prepare_reversals(a, b, plan);
 }
 
 /* Returns the throttle for moving back. If this mount has none, cancelled moves get the lowest rate that they had. */
@@ -188,8 +208,11 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
         json_append_ids(now, m->target);
         json_append_ids(old, previous);
         g_autofree char *topic = text_shell_word(m->topic);
-        g_string_append_printf(script, "if %s && target %s %d '%s'\nthen move %s %d '%s'\nelse skipped %s-%d\nfi\n",
-                same->str, topic, m->partition, now->str, topic, m->partition, old->str, topic, m->partition);
+        g_autofree char *back = g_strdup_printf("%s %d '%s'", topic, m->partition, old->str);
+        /* A waiting move that was dropped has changed nothing, so it does not count as skipped. */
+        g_string_append_printf(script,
+                "if %s && target %s %d '%s'\nthen move %s\nelse target %s || skipped %s-%d\nfi\n", same->str, topic,
+                m->partition, now->str, back, back, topic, m->partition);
         record_detail(plan, "%s %s -> %s", name, old->str, now->str);
         reassignment_add(way_back, m->topic, m->partition, previous);
     }
@@ -388,6 +411,10 @@ static void note_partial_cancel(struct cancellation *c, const struct record *rec
 
 void admin_reassign(const struct admin *a, const GArray *entries, struct plan *ret)
 {
+    if (entries && entries->len == 0) {
+        ret->type = PLAN_NOTHING;
+        return;
+    }
     AUTO_BATCH b = {.kind = entries ? BATCH_PLAN : BATCH_CANCEL,
             .entries = entries ? g_array_ref((GArray *)entries) : reassignment_list_new(),
             .write = a->mover ? mover_begin_write(a->mover, ret) : NULL};

@@ -34,6 +34,22 @@ static void the_throttle_of_another_client_goes_and_the_warning_names_its_rate(v
     assert_int_equal(fake_step(), NEVER_MS);
 }
 
+static void a_plan_back_to_the_original_brokers_removes_it_too_but_only_for_its_partitions(void **state)
+{
+    move_throttled("u", 0, "3", "5", /* with_star= */ false);
+    fake_mount(MOUNT_WRITE);
+    assert_ok(apply("t", "0:1"));
+    assert_throttles_become("1=5 3=5");
+    assert_true(is_throttled("u", 0));
+}
+
+static void a_plan_that_still_copies_keeps_the_throttle(void **state)
+{
+    fake_mount(MOUNT_WRITE);
+    assert_ok(apply("t", "0:23"));
+    assert_throttles_become(FOREIGN);
+}
+
 static void an_unmount_right_after_the_cancel_removes_it_too(void **state)
 {
     fake_mount(MOUNT_WRITE);
@@ -154,6 +170,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
             MOVES_TEST(the_throttle_of_another_client_goes_and_the_warning_names_its_rate),
+            MOVES_TEST(a_plan_back_to_the_original_brokers_removes_it_too_but_only_for_its_partitions),
+            MOVES_TEST(a_plan_that_still_copies_keeps_the_throttle),
             MOVES_TEST(an_unmount_right_after_the_cancel_removes_it_too),
             MOVES_TEST(a_star_stays_but_its_rates_go_even_if_this_mount_has_started_the_move),
             MOVES_TEST(a_move_without_a_throttle_takes_no_rate_away),
