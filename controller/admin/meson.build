@@ -14,7 +14,7 @@ libadmin = static_library('kafka_admin', files(
     'reassign/moves.c', 'reassign/op_reassign.c', 'reassign/op_set_limit.c',
     'reassign/pacing.c', 'reassign/requests.c', 'reassign/move_review.c', 'reassign/space.c', 'reassign/totals.c',
     'reassign/mover/config_writer.c', 'reassign/mover/mover.c', 'reassign/mover/progress.c', 'reassign/mover/steps.c',
-    'reassign/mover/throttling.c', 'reassign/mover/unmount.c', 'reassign/mover/warnings.c',
+    'reassign/mover/stay.c', 'reassign/mover/throttling.c', 'reassign/mover/unmount.c', 'reassign/mover/warnings.c',
     'staging/op_stage.c', 'staging/op_stage_disks.c', 'staging/op_stage_members.c', 'staging/staged_lines.c', 'staging/staging.c',
     'topics/assign.c', 'topics/awaited_deletions.c', 'topics/bare_topics.c', 'topics/dead_holders.c',
     'topics/inherited_config.c', 'topics/missing_topic.c', 'topics/op_add_partitions.c', 'topics/op_apply_topics.c', 'topics/op_create_topic.c',

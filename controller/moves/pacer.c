@@ -1,6 +1,7 @@
 #include "controller/moves/pacer.h"
 
 #include <errno.h>
+#include "controller/kafka/dialect.h"
 #include "controller/kafka/own_moves.h"
 #include "fs/base/text.h"
 
@@ -192,17 +193,19 @@ static void judge_progress(struct reconciler *r, int64_t now_ms)
     r->config.report(r->config.ctx, err, REASSIGN_PARTITIONS, line);
 }
 
-/* A move needs the brokers that it adds, and a leader to copy from. Adds those that are down to the set `down`, and
- * returns whether there are any. */
+/* A move needs the brokers that it adds, and a leader to copy from. In ZooKeeper mode, it needs its whole target. Adds
+ * those that are down to the set `down`, and returns whether there are any. */
 static bool needs_dead_broker(
-        struct mirror *tree, GHashTable *topics, const struct reassignment_entry *e, GHashTable *down)
+        struct mirror *tree, bool is_kraft, GHashTable *topics, const struct reassignment_entry *e, GHashTable *down)
 {
     const struct partition_assignment *p = topic_cache_partition(topics, tree, e->topic, e->partition, NULL);
     g_autoptr(BrokerIds) origin = p ? broker_ids_without(p->replicas, p->adding) : NULL;
     g_autoptr(BrokerIds) added = p ? broker_ids_without(e->replicas, origin) : NULL;
     if (!p || added->n == 0)
         return false;
-    const struct broker_ids *needed = lookup_is_offline(tree, e->topic, e->partition) ? p->replicas : added;
+    const struct broker_ids *needed = is_kraft ? added : e->replicas;
+    if (lookup_is_offline(tree, e->topic, e->partition))
+        needed = p->replicas;
     bool any = false;
     for (uint32_t k = 0; k < needed->n; k++) {
         if (lookup_is_registered(tree, needed->id[k]))
@@ -213,31 +216,32 @@ static bool needs_dead_broker(
     return any;
 }
 
-void pacer_warn_of_dead_brokers(const struct reconciler *r, int64_t now_ms)
+char *pacer_dead_brokers(const struct reconciler *r, int64_t now_ms)
 {
     struct mirror *tree = r->config.tree;
     if (r->queue.waiting == 0 &&
             (g_hash_table_size(r->started.moves) == 0 || !mirror_exists(tree, REASSIGN_PARTITIONS)))
-        return;
+        return NULL;
     g_autoptr(GArray) moves = started_moves_running(&r->started, tree, now_ms);
     g_autoptr(GHashTable) topics = topic_cache_new(), down = g_hash_table_new(NULL, NULL);
     g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
     move_queue_list(&r->queue, /* waiting= */ true, moves);
+    bool is_kraft = dialect_of(tree).kraft;
     for (guint i = 0; i < moves->len; i++) {
         const struct reassignment_entry *e = &g_array_index(moves, struct reassignment_entry, i);
-        if (needs_dead_broker(tree, topics, e, down))
+        if (needs_dead_broker(tree, is_kraft, topics, e, down))
             g_ptr_array_add(names, partition_name(e->topic, e->partition));
     }
     if (names->len == 0)
-        return;
+        return NULL;
     g_ptr_array_sort(names, text_compare);
     g_autoptr(GArray) ids = ids_sorted_keys(down);
-    g_autoptr(GString) line = g_string_new("the moves have not ended, because they wait for brokers that are down (");
+    GString *line = g_string_new("the moves have not ended, because they wait for brokers that are down (");
     for (guint i = 0; i < ids->len; i++)
         g_string_append_printf(line, "%s%d", i > 0 ? "," : "", g_array_index(ids, int32_t, i));
     g_autofree char *list = moves_list(names);
     g_string_append_printf(line, "): %s", list);
-    r->config.report(r->config.ctx, 0, "/.state/settled", line->str);
+    return g_string_free(line, FALSE);
 }
 
 /* ---- the next step ---- */

@@ -16,9 +16,9 @@ struct step pacer_next(struct reconciler *r, int64_t now_ms);
 int64_t pacer_busy_until(const struct reconciler *r);
 /* Returns the errno of a lasting failure to start the waiting moves, or 0. */
 int pacer_failure(const struct reconciler *r);
-/* Logs the moves that wait for a broker that is down. `.state/settled` does not wait for these, so its reader could
- * otherwise think that they have ended. */
-void pacer_warn_of_dead_brokers(const struct reconciler *r, int64_t now_ms);
+/* Returns a line that names the moves which wait for a broker that is down, or NULL if none does. The caller frees it.
+ * `.state/settled` does not wait for these, so its reader could otherwise think that they have ended. */
+char *pacer_dead_brokers(const struct reconciler *r, int64_t now_ms);
 /* Returns the slots (move_queue.h) that this mount's running moves leave free. */
 struct slots pacer_slots(const struct reconciler *r, int64_t now_ms);
 

@@ -369,6 +369,8 @@ static int serve_and_start(struct app *a)
     while (a->each_second && poll(&(struct pollfd){.fd = a->end_event, .events = POLLIN}, 1, 1000) <= 0)
         a->each_second(a);
     pthread_join(a->server, NULL);
+    if (a->before_stop)
+        a->before_stop(a);
     cluster_stop(a->cluster);
     pthread_join(a->starter, NULL);
     return a->begun;

@@ -21,7 +21,9 @@ struct app {
     void (*ready)(struct app *a);
     /* Called once a second after `ready`, on the same thread, until the unmount. May be NULL. */
     void (*each_second)(struct app *a);
-    /* Called after the unmount, while the source is still open. May be NULL. */
+    /* Called after the unmount, while the cluster still runs. May be NULL. */
+    void (*before_stop)(struct app *a);
+    /* Called after the cluster has stopped, while the source is still open. May be NULL. */
     void (*unmounted)(struct app *a);
     void *ctx;
 

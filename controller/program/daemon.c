@@ -6,6 +6,7 @@
 #include <glib.h>
 #include <pthread.h>
 #include <signal.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -159,6 +160,7 @@ void daemon_catch_memory_limits(int exit_status)
 static pthread_t thread;
 static void (*on_stop)(void *arg);
 static void *stop_arg;
+static atomic_bool is_interrupted;
 
 static void ending_signals(sigset_t *set)
 {
@@ -167,6 +169,7 @@ static void ending_signals(sigset_t *set)
     sigaddset(set, SIGINT);
     sigaddset(set, SIGHUP);
     sigaddset(set, SIGQUIT);
+    sigaddset(set, SIGNAL_COMMAND_ENDED);
     sigaddset(set, SIGUSR2); /* signals_end() */
 }
 
@@ -186,9 +189,20 @@ static void *wait_for_signal(void *arg)
     int got;
     pthread_setname_np(pthread_self(), "signals");
     ending_signals(&set);
-    while (sigwait(&set, &got) == 0 && got != SIGUSR2)
+    while (sigwait(&set, &got) == 0 && got != SIGUSR2) {
+        if (got != SIGNAL_COMMAND_ENDED)
+            is_interrupted = true;
         on_stop(stop_arg);
+    }
     return NULL;
+}
+
+bool signals_sleep(int64_t ms)
+{
+    enum { SLICE_MS = 100 };
+    for (; ms > 0 && !is_interrupted; ms -= SLICE_MS)
+        g_usleep((gulong)MIN(ms, SLICE_MS) * 1000);
+    return !is_interrupted;
 }
 
 int signals_start(void (*stop)(void *arg), void *arg)

@@ -25,7 +25,12 @@ extern const char *daemon_unfinished; /* Such an end removes this directory if i
 
 /* Blocks all signals that would end the process, in this thread and those it starts. */
 void signals_block(void);
-/* A thread that calls `stop(arg)` at each SIGTERM, SIGINT, SIGHUP or SIGQUIT. */
+/* --run sends this to its daemon when the command has ended by itself. */
+#define SIGNAL_COMMAND_ENDED SIGRTMIN
+/* A thread that calls `stop(arg)` at each SIGTERM, SIGINT, SIGHUP, SIGQUIT or SIGNAL_COMMAND_ENDED. */
 int signals_start(void (*stop)(void *arg), void *arg);
+/* Sleeps. Returns false as soon as that thread has got a signal other than SIGNAL_COMMAND_ENDED, also an earlier one.
+ */
+bool signals_sleep(int64_t ms);
 /* Ends the thread; no call of `stop` is under way afterwards. */
 void signals_end(void);

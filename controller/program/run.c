@@ -96,12 +96,19 @@ static void on_ready(struct app *a)
     daemon_ready(/* keeps_stderr= */ true);
 }
 
-static void on_unmounted(struct app *a)
+static void before_stop(struct app *a)
 {
     struct session *s = a->ctx;
     s->has_ended = true;
     g_autofree char *waiting = notices_end_run(a->notices);
     fputs(waiting, stderr);
+    if (!run_moves_await(a))
+        s->status = DAEMON_FAILED_UNSEEN;
+}
+
+static void on_unmounted(struct app *a)
+{
+    struct session *s = a->ctx;
     run_report_changes(a);
     run_report_held_writes(a);
     g_autofree char *saved_plan = NULL;
@@ -127,6 +134,7 @@ static enum daemon_status run_daemon(struct app *a, pid_t parent)
     a->stderr_is_terminal = isatty(STDERR_FILENO);
     a->ready = on_ready;
     a->each_second = each_second;
+    a->before_stop = before_stop;
     a->unmounted = on_unmounted;
     a->exits_at_close = true;
     a->source.defers_settings = true;
@@ -161,14 +169,22 @@ static int await_mount(int ready_fd, int signals)
     }
 }
 
-static enum daemon_status end_daemon(pid_t daemon, int signal)
+/* Sends the signal, and waits for the daemon's end. It may stay for its moves, until this process gets a signal. */
+static enum daemon_status end_daemon(pid_t daemon, int signal, int signals)
 {
     int status = 0;
     kill(daemon, signal);
-    waitpid(daemon, &status, 0);
+    for (struct signalfd_siginfo info; waitpid(daemon, &status, WNOHANG) == 0;) {
+        if (read(signals, &info, sizeof info) != sizeof info || info.ssi_signo == SIGCHLD)
+            continue;
+        if (info.ssi_signo == SIGTSTP)
+            raise(SIGSTOP);
+        else
+            kill(daemon, SIGTERM);
+    }
     if (WIFEXITED(status))
         return (enum daemon_status)WEXITSTATUS(status);
-    if (WTERMSIG(status) != signal || signal == SIGTERM) {
+    if (WTERMSIG(status) != signal || signal != SIGKILL) {
         g_autofree char *why = g_strdup_printf("the mount's process has died: %s", strsignal(WTERMSIG(status)));
         daemon_fail(why);
     }
@@ -205,7 +221,7 @@ static struct run_end supervise(const struct app *a, pid_t daemon, int ready_fd,
     int interruption = await_mount(ready_fd, signals->fd);
     if (interruption != 0) {
         /* After a signal, use SIGKILL. A connecting daemon does not react to SIGTERM, and has changed nothing. */
-        end_daemon(daemon, interruption > 0 ? SIGKILL : SIGTERM);
+        end_daemon(daemon, interruption > 0 ? SIGKILL : SIGTERM, signals->fd);
         return (struct run_end){.status = RUN_FAILED, .signal = MAX(interruption, 0)};
     }
     if (a->source.kind.is_cluster_dir)
@@ -214,7 +230,8 @@ static struct run_end supervise(const struct app *a, pid_t daemon, int ready_fd,
     /* Wait until the daemon has learned that the command's files are closed. The kernel sends their RELEASE requests
      * without waiting for the replies, and this statfs() queues behind them. */
     statfs(a->mountpoint, &ignored);
-    enum daemon_status served = end_daemon(daemon, SIGTERM);
+    bool stays = end.signal == 0 && !end.was_told_to_end;
+    enum daemon_status served = end_daemon(daemon, stays ? SIGNAL_COMMAND_ENDED : SIGTERM, signals->fd);
     if (end.status == 0 && served != DAEMON_DONE)
         end.status = served == DAEMON_FAILED_UNSEEN ? 1 : RUN_FAILED;
     return end;

@@ -143,10 +143,8 @@ static bool reap(pid_t child, struct run_end *ret)
         stop_with_child(child);
         return false;
     }
-    if (WIFEXITED(status))
-        *ret = (struct run_end){.status = WEXITSTATUS(status)};
-    else
-        *ret = (struct run_end){.status = RUN_SIGNALED + WTERMSIG(status), .signal = WTERMSIG(status)};
+    ret->signal = WIFEXITED(status) ? 0 : WTERMSIG(status);
+    ret->status = WIFEXITED(status) ? WEXITSTATUS(status) : RUN_SIGNALED + ret->signal;
     return true;
 }
 
@@ -171,6 +169,7 @@ static struct run_end await_child(pid_t child, int signals)
         if (signal == SIGCHLD || is_from_keyboard) /* Do not forward a key's signal: the child got it too. */
             continue;
         kill(child, signal);
+        end.was_told_to_end |= signal != SIGTSTP;
         if (deadline_ms == 0 && (signal == SIGTERM || signal == SIGHUP)) {
             deadline_ms = monotonic_ms() + GRACE_MS;
             end.signal = signal;

@@ -10,7 +10,8 @@ struct run_signals {
 
 struct run_end {
     int status;
-    int signal; /* the signal that has ended the command or kafkafs, or 0 */
+    int signal;           /* the signal that has ended the command or kafkafs, or 0 */
+    bool was_told_to_end; /* kafkafs has passed a signal on, which the command may have handled */
 };
 
 /* Blocks SIGCHLD and the signals that would end or stop this process, and opens a signalfd for them. A signal that was

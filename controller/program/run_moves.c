@@ -5,6 +5,7 @@
 #include "controller/moves/throttle.h"
 #include "controller/namespace/policy.h"
 #include "controller/program/cluster.h"
+#include "controller/program/daemon.h"
 #include "controller/program/run_report.h"
 #include "controller/program/run_saved.h"
 #include "fs/base/text.h"
@@ -52,6 +53,19 @@ void run_moves_name_unused_throttles(const struct app *a)
     g_autofree char *configs = moves_list(unused);
     if (unused->len > 0)
         run_say("these configs have a throttle that no running move uses: %s", configs);
+}
+
+bool run_moves_await(const struct app *a)
+{
+    struct mover *mover = kafka_policy_admin(cluster_policy(a->cluster))->mover;
+    g_autoptr(GArray) moves = signals_sleep(0) ? mover_dependent_moves(mover) : reassignment_list_new();
+    if (moves->len == 0)
+        return true;
+    g_autofree char *names = reassignment_names(moves);
+    run_say("waiting until these throttled or waiting moves have ended: %s. Ctrl-C leaves them unfinished", names);
+    g_autofree char *why = mover_await_moves(mover, signals_sleep);
+    run_say("%s", why ? why : "the moves have ended");
+    return !why;
 }
 
 G_GNUC_PRINTF(2, 3) static void say_and_record(GString *report, const char *fmt, ...)
@@ -128,5 +142,5 @@ bool run_moves_report(const struct app *a, const char *command, char **ret_plan)
     g_autofree char *path = run_save(a->source.name, &saved_report, report->str);
     if (path)
         run_say("this report is saved in %s", path);
-    return dropped->len > 0 || state->skipped > 0;
+    return true;
 }

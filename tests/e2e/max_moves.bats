@@ -271,7 +271,9 @@ v-0 was skipped: its topic was deleted and created again'
     export PLAN H
     run -0 within 'apply 0:3 1:3; rm $PLAN'
     settle
-    run -1 within 'apply 0:3 1:3'
+    run -1 within 'apply 0:3 1:3; other "echo stopped >.state/brokers/3/state"'
+    [[ $output == *'brokers that are down (3): t-0, t-1'* ]]
+    other 'echo running >.state/brokers/3/state'
     [[ $output == *'still running: t-0'*'were dropped: t-1.'* ]]
     run -1 within 'apply 0:3 1:3; other "apply 0:3 1:2"; other "echo running >.state/brokers/3/replication"; cat .state/settled || true'
     [[ $output == *'t-1 was skipped'*'moves that were skipped, for the reasons above: 1'* ]]

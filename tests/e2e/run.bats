@@ -96,7 +96,7 @@ move='echo "{\"version\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":0
 
 @test "a running move and its throttle are named, and an ended one is not" {
     echo paused >"$M/.state/brokers/3/replication"
-    run -0 within write "echo 1M >.state/admin/throttle; $move"
+    run -1 interrupted -o write --run "$LIVE" -- bash -c "echo 1M >.state/admin/throttle; $move"
     [[ $output == *'still running: orders-0'*'the throttle stays'*'to remove the throttle: '* ]]
     echo running >"$M/.state/brokers/3/replication"
     settle

@@ -17,6 +17,42 @@ finish() { other 'echo running >.state/brokers/3/replication'; }
 replicas() { gojq -r '[.partitions[] | join(",")] | join(" ")' "$H/brokers/topics/t/.data"; }
 START='echo 1K >.state/admin/throttle; echo 1 >.state/admin/max_moves; cat $W/plan >admin/reassign_partitions'
 
+@test "--run stays until its throttled or waiting moves have ended, and keeps the command's status" {
+    prepare
+    local limit broker=3 expected=0 status
+    for limit in '1K >.state/admin/throttle' '1 >.state/admin/max_moves'; do
+        other "echo paused >.state/brokers/$broker/replication"
+        plan {0..2}:$broker >"$W/plan"
+        staying -o write,refresh=0 --run "$LIVE" -- sh -c "echo $limit; cat \$W/plan >$PLAN; exit $expected"
+        other "echo running >.state/brokers/$broker/replication"
+        wait "$PID" && status=0 || status=$?
+        is "$status/$(replicas)/$(configs)" "$expected/$broker $broker $broker/"
+        grep -x 'kafkafs: the moves have ended' "$W/said"
+        broker=2 expected=7
+    done
+    is_tidy
+}
+
+@test "-i stays too, and Ctrl-C then lists what is left" {
+    prepare
+    open_terminal
+    enter '"$KAFKAFS" -i -o confirm $LIVE -- sh -c "echo 1K >.state/admin/throttle; cat $W/plan >admin/reassign_partitions"'
+    sees 'waiting until these throttled or waiting moves have ended: t-*'
+    terminal send-keys C-c
+    sees 'a signal has ended the wait*still running: t-0 t-1 t-2*to remove the throttle*outer 1>'
+}
+
+@test "--run does not stay for a move whose kept replica is down, nor after a signal that its command has handled" {
+    prepare
+    topic u '{"0":[1,2]}'
+    other 'echo stopped >.state/brokers/2/state'
+    TOPIC=u plan 0:2,3 >"$W/kept"
+    run -1 "$KAFKAFS" -o write --run "$LIVE" -- sh -c 'echo 1K >.state/admin/throttle; cat $W/kept >admin/reassign_partitions'
+    [[ $output == *'brokers that are down (2): u-0'*'still running: u-0'* ]]
+    run -1 "$KAFKAFS" -o write --run "$LIVE" -- sh -c "$START"'; trap "exit 0" TERM; kill $PPID; while sleep 0.1; do :; done'
+    [[ $output == *'were dropped: t-1, t-2'* && $output != *'waiting until'* ]]
+}
+
 @test "a closed terminal leaves a report, the next shell says so, and the report's command ends the plan" {
     prepare
     open_terminal
@@ -51,12 +87,12 @@ START='echo 1K >.state/admin/throttle; echo 1 >.state/admin/max_moves; cat $W/pl
     [[ $(screen) != *moves* && $(screen) != *throttle* ]]
 }
 
-@test "no greeting offers a plan that has been undone, and the script names the throttle that the first mount left" {
+@test "no greeting offers a plan that has been undone, and the script removes the throttle that the first mount left" {
     prepare
-    run -1 "$KAFKAFS" -o write --run "$LIVE" -- sh -c "$START"
-    run -1 "$KAFKAFS" -o write --run "$LIVE" -- sh "$XDG_STATE_HOME"/kafkafs/undo-*
-    is "$(replicas)" '1 1 1'
-    [[ $output == *'a throttle is still set in the cluster: config/topics/t'* && $(configs) == *replicas* ]]
+    run -1 interrupted -o write --run "$LIVE" -- sh -c "$START"
+    [[ $(configs) == *rate*replicas* ]]
+    run -0 "$KAFKAFS" -o write --run "$LIVE" -- sh "$XDG_STATE_HOME"/kafkafs/undo-*
+    is "$(replicas)/$(configs)" '1 1 1/'
     open_terminal
     enter '"$KAFKAFS" --run $LIVE'
     sees 'is read-only*inner 0>'

@@ -17,3 +17,19 @@ is_tidy() {
     until_says '' ls -A "$XDG_RUNTIME_DIR"
     ! grep -F "$XDG_RUNTIME_DIR" /proc/self/mountinfo
 }
+
+# staying ARGUMENT...: starts kafkafs, and returns when it stays for its moves. PID is its pid, and $W/said its stderr.
+staying() {
+    "$KAFKAFS" "$@" 2>"$W/said" 3>&- 4>&- &
+    PID=$!
+    until_says '*waiting until these throttled or waiting moves have ended*' cat "$W/said"
+}
+# interrupted ARGUMENT...: like kafkafs with these arguments, but it gets SIGTERM when it stays for its moves.
+interrupted() {
+    local status=0
+    staying "$@"
+    kill "$PID"
+    wait "$PID" || status=$?
+    cat "$W/said"
+    return $status
+}

@@ -94,7 +94,9 @@ int mover_settled(struct mover *m, uint64_t at_open)
         err = ESHUTDOWN;
     if (m->state.skipped > at_open)
         err = ECANCELED;
-    pacer_warn_of_dead_brokers(&m->state, monotonic_ms());
+    g_autofree char *dead_brokers = pacer_dead_brokers(&m->state, monotonic_ms());
+    if (dead_brokers)
+        journal_error(m->config.admin->errors, 0, "/.state/settled", "%s", dead_brokers);
     pthread_mutex_unlock(&m->lock);
     return err;
 }
@@ -169,8 +171,8 @@ void mover_acquire_semaphore(struct mover *m)
     m->write_waits = false;
     m->semaphore = SEMAPHORE_WRITE;
     m->gen = mover_hold_now(m);
-    mover_forget_ended_batch(m);
     reconciler_begin_write(&m->state, &m->write, monotonic_ms());
+    mover_forget_ended_batch(m);
     pthread_mutex_unlock(&m->lock);
 }
 
@@ -193,7 +195,8 @@ void mover_release_semaphore(void *mover, enum txn_fate fate)
     gen_t gen = m->gen;
     mover_end_write(m, fate);
     pthread_mutex_lock(&m->lock);
-    mover_add_own_moves_to_batch(m);
+    if (m->is_active) /* Otherwise no move was queued or taken over, so mover_end_write() has counted them. */
+        mover_add_own_moves_to_batch(m);
     m->semaphore = SEMAPHORE_FREE;
     wake_and_unlock(m, gen);
     settle_release(m->config.settle, generation_to_hold(m, gen));

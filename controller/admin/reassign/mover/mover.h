@@ -17,6 +17,7 @@
  *   warnings.c       warnings about a write's effect on other clients' throttles
  *   config_writer.c  the throttle's edits, as znodes or as requests
  *   progress.c       which moves have ended, for a progress bar
+ *   stay.c           the wait of --run for its moves
  *   unmount.c        the last cleanup, and the report of what stays in the cluster
  */
 #include "controller/admin/admin.h"
@@ -37,6 +38,14 @@ int mover_start(struct mover *m);
  * blocks, and the store and the client must still run. */
 void mover_stop(struct mover *m);
 void mover_free(struct mover *m);
+
+/* ---- after the last write, and before mover_stop(); these block ---- */
+
+/* Returns this mount's unfinished moves (struct reassignment_entry), or none if no move is throttled or waiting. */
+GArray *mover_dependent_moves(struct mover *m);
+/* Waits until this mount's moves have ended, and returns NULL, or else why it has given up. The caller frees that.
+ * `pause` sleeps, and returns false after a signal. */
+char *mover_await_moves(struct mover *m, bool (*pause)(int64_t ms));
 
 /* ---- after mover_stop() ---- */
 

@@ -58,10 +58,15 @@ void mover_forget_ended_batch(struct mover *m);
 void mover_add_to_batch(struct mover *m, const GArray *moves);
 void mover_add_own_moves_to_batch(struct mover *m);
 
-/* ---- throttling.c; the caller holds the semaphore ---- */
+/* ---- reads, which need neither the lock nor the semaphore ---- */
 
 /* Brings the tree's moves and brokers up to date. Returns 0, or an errno with a reason. */
 int mover_read_moves(struct mover *m, int64_t deadline_ms, char **ret_why);
+/* Returns a struct backlog_sample, which borrows from its move, for each of `moves` that has a known backlog. */
+GArray *mover_measure(struct mover *m, const GArray *moves);
+
+/* ---- throttling.c; the caller holds the semaphore ---- */
+
 /* Rereads the moves, forgets the ended ones, and reads the throttles of other clients. `ret_others` may be NULL. */
 int mover_refresh(struct mover *m, int64_t deadline_ms, struct other_moves *ret_others, char **ret_why);
 struct config_writer;

@@ -116,11 +116,9 @@ static void add_sample(GArray *samples, const struct inventory *v, const struct 
         g_array_append_val(samples, sample);
 }
 
-static void measure_step(struct mover *m)
+GArray *mover_measure(struct mover *m, const GArray *moves)
 {
-    const struct reconciler *r = &m->state;
-    g_autoptr(GArray) moves = started_moves_running(&r->started, r->config.tree, monotonic_ms());
-    g_autoptr(GArray) samples = g_array_new(FALSE, FALSE, sizeof(struct backlog_sample));
+    GArray *samples = g_array_new(FALSE, FALSE, sizeof(struct backlog_sample));
     g_autoptr(GPtrArray) topics = throttle_topics_of(moves);
     const topic_names names = {.items = (const char **)topics->pdata, .n = (int32_t)topics->len};
     struct inventory v;
@@ -129,12 +127,22 @@ static void measure_step(struct mover *m)
     q.quiet = true;
     if (moves->len > 0 && q.reader && q.reader->topics(&q, &v, &names)) {
         q.reader->logs(&q, &v);
-        for (guint i = 0; i < moves->len; i++) {
-            const struct reassignment_entry *e = &g_array_index(moves, struct reassignment_entry, i);
-            if (started_moves_owner(&r->started, e->topic, e->partition, e->replicas) == MOVE_WITH_OUR_THROTTLE)
-                add_sample(samples, &v, e);
-        }
+        for (guint i = 0; i < moves->len; i++)
+            add_sample(samples, &v, &g_array_index(moves, struct reassignment_entry, i));
     }
+    return samples;
+}
+
+static void measure_step(struct mover *m)
+{
+    const struct reconciler *r = &m->state;
+    g_autoptr(GArray) moves = started_moves_running(&r->started, r->config.tree, monotonic_ms());
+    for (guint i = moves->len; i-- > 0;) {
+        const struct reassignment_entry *e = &g_array_index(moves, struct reassignment_entry, i);
+        if (started_moves_owner(&r->started, e->topic, e->partition, e->replicas) != MOVE_WITH_OUR_THROTTLE)
+            g_array_remove_index_fast(moves, i);
+    }
+    g_autoptr(GArray) samples = mover_measure(m, moves);
     pthread_mutex_lock(&m->lock);
     backlog_measured(&m->state, samples, monotonic_ms());
 }
