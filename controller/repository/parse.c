@@ -7,6 +7,7 @@
 #include "controller/namespace/acl_text.h"
 #include "controller/namespace/config_forms.h"
 #include "controller/namespace/config_text.h"
+#include "controller/namespace/password_text.h"
 #include "controller/namespace/schema.h"
 #include "controller/namespace/topic_documents.h"
 #include "controller/namespace/values.h"
@@ -14,6 +15,9 @@
 #include "fs/base/json_reader.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
+
+#define NO_PASSWORDS                                                                                                   \
+    "--apply does not set or remove passwords. Keep them out of the directory, and write them to a mount"
 
 enum { ACL_FILE_FLAGS = JSON_OBJECT_COMMA | JSON_ARRAY_COMMA | JSON_NUL };
 
@@ -211,7 +215,7 @@ static void parse_quota(const struct parsing *p, struct mirror *tree)
         reject(p, NULL, why);
     else if (config_text_whole(
                      p->dialect, path, stored, /* cluster_judges= */ false, p->text, edits, &document, &why) != 0)
-        reject(p, find_non_string_value(doc), why);
+        reject(p, find_non_string_value(doc), password_is_in(p->text->data, p->text->len) ? NO_PASSWORDS : why);
     else if (document)
         check_quota_document(p, &e, doc, stored);
     else if (edits->len == 0)
@@ -221,8 +225,7 @@ static void parse_quota(const struct parsing *p, struct mirror *tree)
         if (document)
             config_forms_read_rate(&e, edit->key, &edit->value);
         if (credential_mechanism(edit->key) != 0 && !saved_secret_is_placeholder(&e, edit->key, edit->value))
-            complaints_warn(p->complaints, p->definition->origin,
-                    "passwords are not compared or set: keep them out of the directory");
+            reject(p, NULL, NO_PASSWORDS);
     }
     definition_set_config(p->definition, pairs_of(edits));
 }

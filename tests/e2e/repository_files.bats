@@ -312,6 +312,21 @@ END
     is "$output" ''
 }
 
+@test "a password in the directory is an error, and is not printed" {
+    local text
+    edit '.new.partitions = 1'
+    for text in 'SCRAM-SHA-512=[password=hunter2]' 'producer_byte_rate=5\nSCRAM-SHA-256=[iterations=1,password=hunter2]' \
+        '{"version":1,"config":{"SCRAM-SHA-512":"[password=hunter2]"}}' '{"version":1,"config":{"SCRAM-SHA-512":"hunter2"}}' \
+        'SCRAM-SHA-256=salt=hunter2A,stored_key=YWJj,server_key=YWI=,iterations=4096'; do
+        put "$QUOTAS/users/anna/.data" "$text"
+        run -2 review
+        says 'users/anna/.data: *--apply does not set or remove passwords'
+        [[ $output$(<changes) != *hunter2* ]]
+        run -2 on_repository --apply -f
+        [[ $output != *hunter2* && ! -e $H/brokers/topics/new ]]
+    done
+}
+
 @test "a missing half is left alone and named, and a wrong command never exits with 0 or 1" {
     mv "$R/access" .
     run -0 review
