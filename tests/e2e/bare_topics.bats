@@ -207,11 +207,41 @@ takes_a_count() {
 left_over() {
     mount_with
     store_config "topics/$1" "${@:2}"
-    mount_with -o confirm
+    mount_with -o "${OPTIONS-confirm,noguard}"
 }
 KEEPS='*keeps retention.ms=1000 (1 second) from the existing config/topics/t, and can lose messages*'
 
-@test "-o confirm holds every way to create a topic that would inherit a short retention" {
+# each_creation COMMAND...: runs it with each way to create the topic t, and then with each way to fill the directory u.
+each_creation() {
+    "$@" 'mkdir brokers/topics/t'
+    "$@" "topic t '{\"0\":[1]}'"
+    "$@" "put_line brokers/topics/t '{\"partitions\":1}'"
+    "$@" "put_line .state/admin/create_topics '{\"topics\":{\"t\":{\"partitions\":1}}}'"
+    "$@" "put_line .state/admin/topics '{\"topics\":{\"new\":{\"partitions\":1},\"t\":{\"partitions\":1}}}'"
+    "$@" 'mkdir -p brokers/topics/u/partitions/0'
+    "$@" "put_line brokers/topics/u/.data '{\"partitions\":1}'"
+    "$@" "put_line brokers/topics/u/.data '{\"partitions\":{\"0\":[1]}}'"
+    "$@" "put_line .state/admin/topics '{\"topics\":{\"u\":{\"partitions\":1}}}'"
+}
+refused_for_leftover() {
+    refused "$EPERM" eval "$1"
+    reason 'keeps retention.ms=1000 (1 second) from the existing config/topics/'
+    reason '"config":{}'
+}
+
+@test "the guards refuse every way to create a topic that would inherit a short retention, and their advice works" {
+    mount_with
+    mkdir brokers/topics/u
+    store_config topics/u retention.ms=1000 retention.bytes=-1 min.insync.replicas=2
+    OPTIONS=guard left_over t retention.ms=1000 min.insync.replicas=2
+    each_creation refused_for_leftover
+    is "$(ls brokers/topics) $(replicas_on_disk u)" 'u '
+    put_line brokers/topics/t '{"partitions":1,"config":{}}'
+    put_line brokers/topics/u/.data '{"partitions":1,"config":{}}'
+    is "$(field config/topics/t .config) $(field config/topics/u .config)" '{} {}'
+}
+
+@test "without guards, -o confirm holds every way to create such a topic" {
     left_over t retention.ms=1000 segment.ms=900000
     held "$KEEPS" "topic t '{\"0\":[1]}'"
     held "$KEEPS" "put_line brokers/topics/t '{\"partitions\":1}'"
@@ -226,7 +256,8 @@ KEEPS='*keeps retention.ms=1000 (1 second) from the existing config/topics/t, an
     mkdir brokers/topics/t/partitions/1
 }
 
-@test "it does not hold a harmless config, one that is replaced, or one that this mount wrote" {
+@test "neither stops a harmless config, one that is replaced, or one that this mount wrote" {
+    local OPTIONS=confirm
     left_over t retention.ms=-1 segment.ms=900000
     topic t '{"0":[1]}'
     left_over u retention.ms=1000
@@ -248,7 +279,7 @@ KEEPS='*keeps retention.ms=1000 (1 second) from the existing config/topics/t, an
 @test "a confirmation fails if the inherited config has changed" {
     left_over t retention.ms=1000 retention.bytes=5
     held '*retention.bytes=5*retention.ms=1000*' "topic t '{\"0\":[1]}'"
-    echo retention.bytes= >>config/topics/t
+    echo -retention.bytes >>config/topics/t
     refused "$EBUSY" confirm "$ID"
     [ ! -e brokers/topics/t ]
 }

@@ -157,7 +157,7 @@ static char *find_fallbacks(
 
 static bool is_absent_topic(const struct admin *a, const struct config_entity *e)
 {
-    return e->kind == ENTITY_TOPIC && !lookup_topic_exists(a->mirror, e->name);
+    return e->kind == ENTITY_TOPIC && !lookup_topic_is_taken(a->mirror, e->name);
 }
 
 char *protected_reason(const struct admin *a, const struct config_entity *e, const char *key, const char *value)

@@ -77,22 +77,38 @@ static GString *harmful_values(const struct admin *a, const char *topic, const c
     return text;
 }
 
-void inherited_config_review(const struct admin *a, const char *topic)
+/* Returns what a new topic of this name would lose by its inherited config, or NULL. The caller frees it. */
+static char *find_harm(const struct admin *a, const char *topic)
 {
-    struct review *r = a->write->review;
     g_autofree char *path = path_join("/config/topics", topic), *unread = NULL;
-    g_autofree char *term = g_strconcat("the values that the new topic keeps from ", path + 1, NULL);
     if (admin_kind(a).polled) /* On kafka:// nothing is inherited: CreateTopics replaces the config. */
-        return;
-    if (tree_unreadable(a->mirror, path, "topic configs", &unread) != 0) {
-        review_loss(r, "the topic may keep an earlier %s: %s", path + 1, unread);
-        review_bind(r, term, "unknown");
-        return;
-    }
+        return NULL;
+    if (tree_unreadable(a->mirror, path, "topic configs", &unread) != 0)
+        return g_strdup_printf("the topic may keep an earlier %s: %s", path + 1, unread);
     g_autoptr(GString) values = harmful_values(a, topic, path);
     if (values->len == 0)
+        return NULL;
+    return g_strdup_printf(
+            "the topic keeps %s from the existing %s, and can lose messages that the defaults would keep", values->str,
+            path + 1);
+}
+
+void inherited_config_guard(const struct admin *a, const char *topic, struct plan *plan)
+{
+    g_autofree char *harm = find_harm(a, topic);
+    if (harm)
+        plan_refuse(plan, EPERM,
+                "%s. To start without that config, remove its file, or create the topic with a count of partitions and "
+                "\"config\":{}. To keep a value, put it in that \"config\"",
+                harm);
+}
+
+void inherited_config_review(const struct admin *a, const char *topic)
+{
+    g_autofree char *harm = find_harm(a, topic);
+    g_autofree char *term = g_strconcat("the values that the new topic keeps from config/topics/", topic, NULL);
+    if (!harm)
         return;
-    review_loss(r, "the topic keeps %s from the existing %s, and can lose messages that the defaults would keep",
-            values->str, path + 1);
-    review_bind(r, term, "%s", values->str);
+    review_loss(a->write->review, "%s", harm);
+    review_bind(a->write->review, term, "%s", harm);
 }

@@ -2,7 +2,8 @@
 /*
  * A new topic keeps a config/topics/T that already exists. Kafka's own tools rely on that: they write the config first.
  * But the config may also be left over from a topic whose znodes were removed by hand, and then it can expire the new
- * topic's messages. So -o confirm holds the creation, unless this mount has written the keys in question.
+ * topic's messages. So the guards refuse the creation, and without them -o confirm holds it, unless this mount has
+ * written the keys in question.
  */
 #include "controller/admin/configs/configs.h"
 
@@ -14,6 +15,7 @@ void prepared_configs_free(struct prepared_configs *p);
 
 /* Remembers the values of `u` if its topic is not created yet. Call this for each config write that goes to a znode. */
 void inherited_config_note_write(const struct admin *a, const struct entity_update *u);
-/* Adds a loss to the review if the topic, which is getting its first partitions, inherits a harmful value. It asks the
- * brokers for their defaults. */
+/* If the new topic would inherit a harmful value, the first refuses the plan, and the second adds a loss to the review.
+ * Both ask the brokers for their defaults. */
+void inherited_config_guard(const struct admin *a, const char *topic, struct plan *plan);
 void inherited_config_review(const struct admin *a, const char *topic);

@@ -47,6 +47,14 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         topic_warn_of_unregistered(a, op->assignment, old ? old->partitions->len : 0, plan);
 }
 
+/* The first partitions of an empty topic directory create the topic. */
+static void guard(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct add_partitions *op = state;
+    if (lookup_topic_is_bare(a->mirror, op->topic) && count_partitions_after(op) > 0)
+        inherited_config_guard(a, op->topic, plan);
+}
+
 static void warn_of_readers(const struct admin *a, void *state, struct plan *plan)
 {
     const struct add_partitions *op = state;
@@ -225,6 +233,7 @@ static void rehearse(const struct admin *a, void *state, struct plan *plan)
 }
 
 const struct operation topic_growth = {.prepare = prepare,
+        .guard = guard,
         .review = review,
         .znodes = {.validate = warn_of_readers, .execute = put_znode},
         .requests = {.validate = warn_of_readers, .execute = send_request, .rehearse = rehearse},

@@ -93,6 +93,8 @@ static void guard(const struct admin *a, void *state, struct plan *plan)
     struct creation *c = state;
     if (c->op->config)
         config_guard(a, &c->config, plan);
+    if (c->op->scope == SCOPE_KEYS)
+        inherited_config_guard(a, c->op->name, plan);
 }
 
 /* Returns a key that is equal for new topics with equal settings. With -i, one answer can approve all creations that
