@@ -54,24 +54,12 @@ static void report_refusal(const struct preview *p, const struct difference *d, 
         complain(p->complaints, subject, "%s", why ? why : g_strerror(err));
 }
 
-/* Returns whether the edit gives a <default> entity a new or lower quota. */
-static bool tightens_default(const struct difference *d, const struct config_edit *edit)
-{
-    g_auto(GStrv) names = g_strsplit(d->subject->path, "/", -1);
-    if (edit->op != CONFIG_SET || !g_strv_contains((const char *const *)names, ENTITY_DEFAULT))
-        return false;
-    const char *old = d->old ? g_hash_table_lookup(d->old->config, edit->key) : NULL;
-    return !old || g_ascii_strtod(edit->value, NULL) < g_ascii_strtod(old, NULL);
-}
-
-static void review_quota_edits(const struct difference *d, const GArray *edits, struct review *r)
+static void review_quota_edits(const GArray *edits, struct review *r)
 {
     for (guint i = 0; i < edits->len; i++) {
         const struct config_edit *edit = &g_array_index(edits, struct config_edit, i);
         if (edit->op == CONFIG_DELETE || g_ascii_strtod(edit->value, NULL) <= 0) /* A rate of 0 stops clients. */
             r->is_risky = true;
-        if (tightens_default(d, edit))
-            review_risk(r, "a new or lower default quota limits every client without a quota of its own");
     }
 }
 
@@ -92,7 +80,7 @@ static void preview_quotas(const struct preview *p, struct difference *const *qu
         ops[i] = difference_quota_change(&p->admin->dialect, quotas[i]);
         review_init(&reviews[i], CONFIRM_ALL);
         reviews[i].changes = true;
-        review_quota_edits(quotas[i], ops[i].edits, &reviews[i]);
+        review_quota_edits(ops[i].edits, &reviews[i]);
     }
     admin_alter_quotas(p->admin, ops, reviews, n, plans);
     for (guint i = 0; i < n; i++) {

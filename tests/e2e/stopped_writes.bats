@@ -33,7 +33,10 @@ Set or remove any other*|fill|echo max.message.bytes=10 >>config/topics/$T
 Set or remove any other*|fill; set_key segment.ms=900000|echo '{"version":1,"config":{}}' >config/topics/$T
 Set or remove any other*|fill|echo retention.ms=-1 >>config/topics/$T
 Set or remove any other*|:|echo producer_byte_rate=1 >>config/clients/$T
-Set or remove any other*|echo producer_byte_rate=1 >config/clients/$T|echo producer_byte_rate= >>config/clients/$T
+Set or remove any other*|echo producer_byte_rate=1 >config/clients/$T|echo -producer_byte_rate >>config/clients/$T
+*quota of `<default>`|:|echo producer_byte_rate=9000 >>'config/clients/<default>'
+*quota of `<default>`|echo consumer_byte_rate=9000 >>'config/clients/<default>'|echo consumer_byte_rate=800 >>'config/clients/<default>'
+Set or remove any other*|echo request_percentage=9 >>'config/clients/<default>'|echo request_percentage=10 >>'config/clients/<default>'
 Set a config that*stop clients*|fill|echo min.insync.replicas=3 >>config/topics/$T
 *worse value*has messages|fill|echo retention.ms=7 >>config/topics/$T
 *worse value*has messages|fill; set_key retention.ms=-1|echo -retention.ms >>config/topics/$T
@@ -41,8 +44,7 @@ Set a config that*stop clients*|fill|echo min.insync.replicas=3 >>config/topics/
 *worse value*is empty|:|echo retention.ms=7 >>config/topics/$T
 Drop a protected key*|set_key retention.ms=-1|rm config/topics/$T
 Drop a protected key*|set_key retention.ms=-1|echo '{"version":1,"config":{}}' >config/topics/$T
-Drop a protected key*|set_key retention.ms=-1|echo retention.ms= >>config/topics/$T
-Drop a protected key*|password|echo SCRAM-SHA-256= >>config/users/$T/.data
+Drop a protected key*|password|echo '{"version":1,"config":{}}' >config/users/$T/.data
 Let a compacted internal*|:|echo cleanup.policy=delete >>config/topics/__transaction_state
 Rewind a group|fill; commit 50|echo "$T 0 10" >>.state/groups/$T/offsets
 Make a group skip*|fill; commit 50|echo "$T 0 60" >>.state/groups/$T/offsets

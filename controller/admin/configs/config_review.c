@@ -351,6 +351,20 @@ static void describe_change(const struct judgement *j, const char *key, const ch
     review_change(j->admin->write->review, "%s %s -> %s", name, now, then);
 }
 
+/* Returns whether the config is a broker's or a default, and so applies to everyone. With -i, such a write always gets
+ * its own prompt, because a shell loop over all users' files also writes the default user's. */
+static bool has_wide_effect(const struct config_entity *e)
+{
+    return e->kind == ENTITY_BROKER || g_strcmp0(e->name, ENTITY_DEFAULT) == 0 ||
+           g_strcmp0(e->client, ENTITY_DEFAULT) == 0;
+}
+
+static bool tightens_default_quota(const struct config_entity *e, const char *old, const char *value)
+{
+    return e->kind != ENTITY_BROKER && has_wide_effect(e) && value &&
+           (!old || g_ascii_strtod(value, NULL) < g_ascii_strtod(old, NULL));
+}
+
 /* Adds each key of `j->changed` to the preview. Replacing or removing a secret counts as a loss, because neither the
  * log nor the undo script has the old value. */
 static void describe_keys(const struct judgement *j)
@@ -369,6 +383,8 @@ static void describe_keys(const struct judgement *j)
         else
             review_loss(r, "%s %s loses its %s %s%s", e->kind == ENTITY_BROKER ? "broker" : "user", e->name,
                     e->kind == ENTITY_BROKER ? "secret" : "credential", text_clip(key), value ? " for a new one" : "");
+        if (tightens_default_quota(e, old, value))
+            review_loss(r, "a new or lower default quota limits every client without a quota of its own");
     }
 }
 
@@ -480,14 +496,6 @@ static void describe_result(const struct entity_update *u, struct review *r)
         review_result(r, "afterwards the file has no keys");
     else
         review_result(r, "afterwards the file has %u key%s: %s", keys->len, keys->len == 1 ? "" : "s", text->str);
-}
-
-/* Returns whether the config is a broker's or a default, and so applies to everyone. With -i, such a write always gets
- * its own prompt, because a shell loop over all users' files also writes the default user's. */
-static bool has_wide_effect(const struct config_entity *e)
-{
-    return e->kind == ENTITY_BROKER || g_strcmp0(e->name, ENTITY_DEFAULT) == 0 ||
-           g_strcmp0(e->client, ENTITY_DEFAULT) == 0;
 }
 
 void config_review(const struct admin *a, void *state, struct plan *plan)
