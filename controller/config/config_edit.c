@@ -43,7 +43,12 @@ static const struct config_edit *find_edit(const struct alter_config *op, const 
 bool config_removes_on_purpose(const struct alter_config *op, const char *key)
 {
     const struct config_edit *edit = find_edit(op, key);
-    return edit && edit->op == CONFIG_DELETE && !edit->is_empty_value;
+    return edit && edit->op == CONFIG_DELETE;
+}
+
+bool config_is_throttle(const struct config_entity *e, const char *key)
+{
+    return strstr(key, ".replication.throttled.") && config_entity_def(e, key);
 }
 
 const struct credential *config_credential(const struct alter_config *op, const char *key)

@@ -12,7 +12,7 @@ struct config_edit {
     enum config_op op;
     char *key, *value;
     struct credential *credential; /* owned: `value` is its stored form; NULL: the value is not made of a password */
-    bool is_empty_value;           /* CONFIG_DELETE: it was written as `KEY=`, which an unset variable also gives */
+    bool must_exist;               /* CONFIG_DELETE: it is a user's line `-KEY`, which fails if the key is not set */
 };
 GArray *config_edits_new(void);
 /* Copies both texts. CONFIG_DELETE needs no value. */
@@ -39,8 +39,10 @@ struct alter_config {
 
 /* Returns whether the edits, which may be NULL, do more than remove keys. */
 bool config_edits_set_keys(const GArray *edits);
-/* Returns whether an edit removes this key on purpose, which an empty value does not prove. */
+/* Returns whether an edit removes this key. A key that a replacement merely leaves out does not count. */
 bool config_removes_on_purpose(const struct alter_config *op, const char *key);
+/* Returns whether the key is one of this entity's lists of throttled replicas, or one of its throttled rates. */
+bool config_is_throttle(const struct config_entity *e, const char *key);
 /* What the edits make of a password for this key, or NULL. */
 const struct credential *config_credential(const struct alter_config *op, const char *key);
 

@@ -464,7 +464,8 @@ GPtrArray *throttle_ledger_leftovers(const struct throttle_ledger *l)
         const struct side *s = &e->sides[i % THROTTLE_SIDES];
         const char *key = key_of(e, (int)(i % THROTTLE_SIDES));
         g_autofree char *ours = list_without(s->ours, NULL), *file = text_shell_word(e->path + 1);
-        g_autofree char *line = g_strconcat(key, "=", s->original, NULL), *word = text_shell_word(line);
+        g_autofree char *line = s->original ? g_strconcat(key, "=", s->original, NULL) : g_strconcat("-", key, NULL);
+        g_autofree char *word = text_shell_word(line);
         if (*ours && e->linger_ms == 0)
             g_ptr_array_add(lines, e->is_topic ? g_strdup_printf("remove %s from %s in %s", ours, key, file)
                                                : g_strdup_printf("echo %s >> %s", word, file));

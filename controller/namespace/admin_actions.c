@@ -9,30 +9,12 @@
 #include "controller/admin/write.h"
 #include "controller/kafka/json.h"
 #include "controller/kafka/lookup.h"
-#include "controller/config/log_level.h"
 #include "controller/namespace/acl_text.h"
 #include "controller/namespace/config_text.h"
 #include "controller/namespace/notified_topic.h"
 #include "controller/namespace/password_text.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
-
-/* Warns of each new or changed log level in a broker's config document, where it has no effect. A `key=value` line
- * with a log level is refused elsewhere, but a document is accepted because it may be a backup. */
-static void warn_of_log_levels(
-        const struct dialect *d, const char *path, const struct bytes *stored, const GArray *edits, struct plan *ret)
-{
-    __attribute__((cleanup(config_entity_clear))) struct config_entity e = {0};
-    if (!path_is_under(path, "/config/brokers") || config_entity_parse(d, path + strlen("/config/"), &e, NULL) != 0)
-        return;
-    g_autoptr(GHashTable) old = config_pairs(stored);
-    for (guint i = 0; i < edits->len; i++) {
-        const struct config_edit *edit = &g_array_index(edits, struct config_edit, i);
-        g_autofree char *advice = log_level_advice(&e, edit->key, edit->value);
-        if (advice && g_strcmp0(g_hash_table_lookup(old, edit->key), edit->value) != 0)
-            plan_warn(ret, "%s", advice);
-    }
-}
 
 /* Says that a new user's file has become a directory. The kernel refuses the next write to that name without asking
  * kafkafs, so only the first write can give this advice. */
@@ -79,8 +61,6 @@ void plan_config_write(const struct actions *a, const struct request *r, struct 
     }
     if (!document && refuse_lines_without_topic(&a->admin, r->path, edits, ret))
         return;
-    if (document)
-        warn_of_log_levels(&a->admin.dialect, r->path, stored, edits, ret);
     /* A document or a rename is refused if it drops a protected key, such as the retention. For lines that a shell
      * writes with `>`, SCOPE_LINES keeps such a key instead, because the shell would not see an error at the close. */
     enum config_scope whole = document || r->replace ? SCOPE_DOCUMENT : SCOPE_LINES;

@@ -2,6 +2,7 @@
 #include <cjson/cJSON.h>
 #include <errno.h>
 #include <string.h>
+#include "controller/admin/undo.h"
 #include "controller/config/config_edit.h"
 #include "controller/kafka/lookup.h"
 #include "controller/config/log_level.h"
@@ -13,6 +14,7 @@
 #include "fs/base/encoding.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
+#include "fs/tree/file_name.h"
 #include "fs/tree/path.h"
 
 static bool is_space(char c)
@@ -97,14 +99,24 @@ static int check_unit(const struct config_entity *e, const char *key, char **ret
     return 0;
 }
 
-/* Refuses what is meant for another file or tool. */
+/* Refuses a key that only topics have. A broker would store it as a plugin's key, and no topic would get the value. */
+static int check_topic_key(const struct config_entity *e, const char *key, char **ret_why)
+{
+    if (!config_def_find(config_release(&e->dialect)->topic, key) || config_is_broker_key_of_any_release(key))
+        return 0;
+    const char *meant = config_meant_broker_key(&e->dialect, key);
+    return explain(EINVAL, ret_why, "%s is a key of topics, and has no effect in a broker's config. Set %s instead",
+            key, meant ? meant : "it in config/topics");
+}
+
+/* Refuses what is meant for another file or tool, in a line and in a document. */
 static int check_meaning(const struct target *t, const char *key, const char *value, char **ret_why)
 {
     if (check_unit(&t->entity, key, ret_why) != 0)
         return EINVAL;
     if (t->entity.kind == ENTITY_BROKER) { /* any other key may be a plugin's, and counts as a secret */
         *ret_why = log_level_advice(&t->entity, key, value);
-        return *ret_why ? EINVAL : 0;
+        return *ret_why ? EINVAL : check_topic_key(&t->entity, key, ret_why);
     }
     if (has_password(key, value) || (password_key_begins(key, strlen(key)) && !config_entity_def(&t->entity, key)))
         return password_refuse(ret_why);
@@ -142,23 +154,11 @@ static int check_set(struct target *t, const char *key, char *value, char **ret_
     return config_check_pair(&t->entity, old_pairs(t), key, value, ret_why);
 }
 
-/* Refuses to remove a key that this entity does not have and Kafka does not know: another one must be meant. */
-static int check_removal(struct target *t, const char *key, bool has_minus, char **ret_why)
-{
-    if (config_entity_def(&t->entity, key) || g_hash_table_contains(old_pairs(t), key))
-        return 0;
-    bool may_be_typo = has_minus && t->entity.kind == ENTITY_BROKER; /* A broker accepts any key. */
-    const char *meant = may_be_typo ? config_meant_broker_key(&t->entity.dialect, key) : NULL;
-    if (meant)
-        return explain(EINVAL, ret_why, "%s is not set, and is no broker key; did you mean %s?", key, meant);
-    return -config_entity_check_key(&t->entity, key, ret_why);
-}
-
 /* ---- one line ---- */
 
 struct line {
     char *key;   /* NULL: blank or a comment */
-    char *value; /* NULL: there is no `=` yet; empty: the line removes the key */
+    char *value; /* NULL: there is no `=` yet; empty after -KEY */
     bool has_minus;
 };
 
@@ -222,10 +222,24 @@ static int refuse_twice(char **ret_why, const char *key)
     return explain(EINVAL, ret_why, "duplicate key %s", text_clip(key));
 }
 
+static int refuse_empty_value(const struct config_entity *e, const char *key, char **ret_why)
+{
+    g_autofree char *name = name_encode_path(e->path), *line = g_strconcat("-", text_clip(key), "\n", NULL);
+    g_autofree char *file = g_strconcat("config/", name, e->kind == ENTITY_USER ? "/.data" : "", NULL);
+    g_autofree char *command = undo_write_command(line, strlen(line), ">>", file);
+    return explain(EINVAL, ret_why,
+            "the value is empty, as from an unset variable, and only JSON can store that. To remove the key: %s",
+            command);
+}
+
 static int check_pair(struct target *t, struct line *l, char **ret_why)
 {
+    if (l->has_minus) /* The operation checks that the key is set, after it has read the config again. */
+        return 0;
+    if (!*l->value)
+        return refuse_empty_value(&t->entity, l->key, ret_why);
     config_forms_read_rate(&t->entity, l->key, &l->value);
-    return *l->value ? check_set(t, l->key, l->value, ret_why) : check_removal(t, l->key, l->has_minus, ret_why);
+    return check_set(t, l->key, l->value, ret_why);
 }
 
 static bool begins_old_key(struct target *t, const char *text)
@@ -243,7 +257,7 @@ static bool begins_old_key(struct target *t, const char *text)
 static int check_begun(struct target *t, struct line *l, char **ret_why)
 {
     const char *value = l->value && *l->value == '[' ? "" : l->value; /* a list is judged when it has ended */
-    if (config_entity_may_begin(&t->entity, l->key, value) || t->cluster_judges)
+    if (l->has_minus || config_entity_may_begin(&t->entity, l->key, value) || t->cluster_judges)
         return 0;
     if (!l->value)
         return begins_old_key(t, l->key)
@@ -289,12 +303,13 @@ int config_text_check_lines(const struct dialect *d, const char *path, const str
 
 /* ---- whole values ---- */
 
-static void add_line(GArray *edits, const struct line *l)
+/* `was_set` is true if an earlier line of the same write has set the key. */
+static void add_line(GArray *edits, const struct line *l, bool was_set)
 {
     if (!l->key)
         return;
-    config_edits_add(edits, *l->value ? CONFIG_SET : CONFIG_DELETE, l->key, l->value);
-    g_array_index(edits, struct config_edit, edits->len - 1).is_empty_value = !*l->value && !l->has_minus;
+    config_edits_add(edits, l->has_minus ? CONFIG_DELETE : CONFIG_SET, l->key, l->value);
+    g_array_index(edits, struct config_edit, edits->len - 1).must_exist = l->has_minus && !was_set;
 }
 
 static int parse_lines(struct target *t, const char *text, size_t len, GArray *edits, char **ret_why)
@@ -312,7 +327,7 @@ static int parse_lines(struct target *t, const char *text, size_t len, GArray *e
             err = check_pair(t, &l, &why);
         if (err != 0)
             return explain(err, ret_why, "line %u: %s", number, why);
-        add_line(edits, &l);
+        add_line(edits, &l, /* was_set= */ false);
         text = newline ? newline + 1 : end;
     }
     return 0;
@@ -346,11 +361,8 @@ static int parse_document(struct target *t, const char *text, size_t len, GArray
     config_text_object(doc, edits);
     for (guint i = 0; i < edits->len; i++) {
         const struct config_edit *edit = &g_array_index(edits, struct config_edit, i);
-        if (g_strcmp0(g_hash_table_lookup(old_pairs(t), edit->key), edit->value) == 0)
-            continue;
-        if (t->entity.kind != ENTITY_BROKER && has_password(edit->key, edit->value))
-            return password_refuse(ret_why);
-        if (check_unit(&t->entity, edit->key, ret_why) != 0)
+        bool is_stored = g_strcmp0(g_hash_table_lookup(old_pairs(t), edit->key), edit->value) == 0;
+        if (!is_stored && check_meaning(t, edit->key, edit->value, ret_why) != 0)
             return EINVAL;
     }
     return 0;
@@ -375,11 +387,15 @@ int config_text_whole(const struct dialect *d, const char *path, const struct by
     return err;
 }
 
-static void remove_edit(GArray *edits, const char *key)
+/* Removes the key's edit, and returns whether that edit has set the key. */
+static bool remove_edit(GArray *edits, const char *key)
 {
-    for (guint i = edits->len; key && i-- > 0;)
-        if (strcmp(g_array_index(edits, struct config_edit, i).key, key) == 0)
-            g_array_remove_index(edits, i);
+    guint i = edits->len - 1;
+    while (strcmp(g_array_index(edits, struct config_edit, i).key, key) != 0)
+        i--;
+    bool was_set = g_array_index(edits, struct config_edit, i).op == CONFIG_SET;
+    g_array_remove_index(edits, i);
+    return was_set;
 }
 
 int config_text_appended(const struct dialect *d, const char *path, const struct bytes *stored, bool cluster_judges,
@@ -395,9 +411,8 @@ int config_text_appended(const struct dialect *d, const char *path, const struct
         err = split_line(text, (size_t)(stop - text), /* ended= */ true, t.quote, &l, ret_why);
         if (err == 0 && l.key) {
             err = check_pair(&t, &l, ret_why); /* first: it may rewrite the value */
-            if (!g_hash_table_add(seen, g_strdup(l.key)))
-                remove_edit(edits, l.key);
-            add_line(edits, &l);
+            bool was_set = !g_hash_table_add(seen, g_strdup(l.key)) && remove_edit(edits, l.key);
+            add_line(edits, &l, was_set);
         }
         text = newline ? newline + 1 : end;
     }

@@ -1,8 +1,8 @@
 #pragma once
 /*
  * What people write to /config/<type>/<name>: Kafka's JSON, or `key=value` lines that become it. Blank lines and lines
- * that begin with `#` or `!` are skipped; spaces around key and value are not part of them; `-key` and `key=` leave the
- * key out.
+ * that begin with `#` or `!` are skipped; spaces around key and value are not part of them; `-key` removes the key.
+ * `key=` is refused, because an unset variable gives that line.
  *
  * What Kafka's own tools refuse is refused, for keys that are being set now: a pair that `stored`, the entity's present
  * data (may be NULL or empty), has already is not judged again. Functions return 0, or an errno with a reason in words.

@@ -279,12 +279,22 @@ edited_directory_applies() {
     stop_kafkafs
 }
 
-# Runs the script as the command that --run has printed.
+# Runs the changelog's command for undo scripts, exactly as it is printed.
+migrate_undo_scripts() {
+    local command
+    command=$(sed -n 's/^ *\(sed .* undo-\*\.sh\)$/\1/p' "$BATS_TEST_DIRNAME/../../docs/CHANGELOG.md")
+    (cd "$W/old" && sh -ec "${command:?}")
+}
+
+# Runs the script as the command that --run has printed. Only a script of 0.8.0 needs the changelog's step.
 undo_script_reverts() {
+    cp "$OLD.undo" "$W/old/undo-1.sh"
+    migrate_undo_scripts
+    [ "$release" = 17f95af ] || cmp "$OLD.undo" "$W/old/undo-1.sh"
     mount_writable -o guard
     show_undoable "$M" | diff "$OLD.after" -
     run -1 cmp "$OLD.before" "$OLD.after"
-    XDG_STATE_HOME=$W/state "$KAFKAFS" -o write --run "kafka://$(<"$M/.state/bootstrap")" -- sh "$OLD.undo" 3>&- 4>&-
+    XDG_STATE_HOME=$W/state "$KAFKAFS" -o write --run "kafka://$(<"$M/.state/bootstrap")" -- sh "$W/old/undo-1.sh" 3>&- 4>&-
     settle
     show_undoable "$M" | diff "$OLD.before" -
     stop_kafkafs
@@ -477,6 +487,13 @@ undo_script_reverts() {
 
 @test "a saved undo script reverts configs, quotas, ACLs, offsets and a move" {
     for_each undo_script_reverts changed
+}
+
+@test "control: without the changelog's step, an undo script of 0.8.0 fails, and names the line to write" {
+    unpack 17f95af changed
+    mount_writable -o guard
+    XDG_STATE_HOME=$W/state run -1 "$KAFKAFS" -o write --run "kafka://$(<"$M/.state/bootstrap")" -- sh "$OLD.undo" 3>&- 4>&-
+    [[ $output == *'echo -max.message.bytes >> config/topics/orders'* ]]
 }
 
 @test "long and encoded names of c748ae4 keep their files" {

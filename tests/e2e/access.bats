@@ -115,10 +115,9 @@ passwords() {
     refused "$EINVAL" add config/brokers/1 kafka.controller=DEBUG
     reason '--entity-type broker-loggers --entity-name 1 --add-config kafka.controller=DEBUG'
     refused "$EINVAL" put_line 'config/brokers/<default>' root=WARN
-    put_line config/brokers/1 '{"version":1,"config":{"root":"WARN"}}'
-    grep -q 'broker-loggers --entity-name 1 --add-config root=WARN' .state/errors
-    add config/brokers/1 root=
-    is "$(field config/brokers/1 .config)" '{}'
+    refused "$EINVAL" put_line config/brokers/1 '{"version":1,"config":{"root":"WARN"}}'
+    reason 'broker-loggers --entity-name 1 --add-config root=WARN'
+    [ ! -e config/brokers/1 ]
 
     # a first document is stored as it is, and a broken one is not overwritten
     acls 'User:a Allow' | gojq . | tee "$W/pretty" >>$F

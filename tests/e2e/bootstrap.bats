@@ -289,7 +289,7 @@ recreate() {
     other 'echo log.retention.ms=-1 >config/brokers/\<default\>; rm brokers/ids/3'
     refused "$EPERM" rm config/topics/orders
     reason 'on broker 3 is unknown'
-    other 'echo log.retention.ms= >>config/brokers/3; touch brokers/ids/3'
+    other 'echo -log.retention.ms >>config/brokers/3; touch brokers/ids/3'
     rm config/topics/orders
     is "$(stored topics/orders)" '{}'
 }
@@ -337,7 +337,7 @@ recreate() {
 @test "undo restores a removed user, and skips what another client has changed" {
     other 'echo producer_byte_rate=5 >config/users/anna'
     writable
-    append config/users/anna/.data producer_byte_rate=
+    append config/users/anna/.data -producer_byte_rate
     rmdir config/users/anna
     append config/topics/orders segment.ms=900000
     other 'echo segment.ms=700000 >>config/topics/orders'

@@ -173,7 +173,7 @@ opens() {
     other 'echo producer_byte_rate=5 | tee config/clients/app >config/clients/kept'
     mounted refresh=0.5
     cat config/clients/app config/topics/orders
-    other 'echo producer_byte_rate= >>config/clients/app'
+    other 'echo -producer_byte_rate >>config/clients/app'
     echo 29 >"$P/error.DescribeConfigs"
     outlast_interval
     opens config/clients/app "*$ENOENT"
@@ -193,7 +193,7 @@ opens() {
 @test "sed -i warns of each key that it reverts, and the warning's command restores it" {
     other 'echo flush.messages=5 >>config/topics/orders'
     mounted write,refresh=0
-    other 'printf "%s\n" flush.ms=7 flush.messages= segment.ms=900001 >>config/topics/orders'
+    other 'printf "%s\n" flush.ms=7 -flush.messages segment.ms=900001 >>config/topics/orders'
     sed -i 's/"900000"/"900002"/' config/topics/orders
     is "$(logged reverts)" 2
     grep 'reverts flush.ms, which another client has changed since the file was last read' .state/errors

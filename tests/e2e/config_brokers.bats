@@ -73,7 +73,7 @@ topic_key() { echo "$(sed -n "s/^$2=//p" "$M/.state/brokers/$1/config/topics/t")
     is "$(broker 1 num.io.threads)" "4 DYNAMIC_BROKER_CONFIG"
     grep -q 'broker 1: broker.rack: is read-only' "$M/.state/errors"
     remount_with
-    echo broker.rack= >>"$M/config/brokers/1"
+    echo -broker.rack >>"$M/config/brokers/1"
     is "$(jq -c .config "$M/config/brokers/1")" '{"num.io.threads":"4"}'
 }
 

@@ -96,7 +96,7 @@ sorted() { gojq -c '.config // (.acls | sort)' "$H/$1"; }
             gojq . "$file" >"$W/same"
             cp "$W/same" "$file"
         done
-        printf '%s\n' flush.ms=1 flush.messages= >>$F
+        printf '%s\n' flush.ms=1 "-$LEADER.replicas" >>$F
         echo "retention.ms=+$(gojq -r '.config."retention.ms"' $F)" >>$F
         throttle none
         max_moves none
@@ -141,7 +141,7 @@ sorted() { gojq -c '.config // (.acls | sort)' "$H/$1"; }
     other 'echo paused >.state/brokers/3/replication; apply 0:3'
     for mount in "$L" "$H"; do
         cd "$mount"
-        for command in "cp $W/empty $F" "echo flush.ms= >$F" "echo $LEADER.replicas= >>$F" "rm $F" \
+        for command in "cp $W/empty $F" "echo -$FOLLOWER.replicas >$F" "echo -$LEADER.replicas >>$F" "rm $F" \
             "cp $W/empty $W/new; mv $W/new $F" "sed -i s/0:3// $F"; do
             says 1 'topic t is moving' "$command"
             follow 'To restore the throttle'

@@ -47,7 +47,7 @@ throttled() { cat "$M/.state/brokers/$1/throttled/$2/t" 2>/dev/null || true; }
     echo cleanup.policy=compact >>"$F"
     echo retention.ms=3000 >>"$F"
     is "$(jq -cS .config "$F")" '{"cleanup.policy":"compact","retention.ms":"3000","segment.bytes":"2000"}'
-    echo segment.bytes= >>"$F"
+    echo -segment.bytes >>"$F"
     is "$(jq -cS .config "$F")" '{"cleanup.policy":"compact","retention.ms":"3000"}'
     printf 'retention.ms=1\nretention.ms=2\n' >"$W/twice"
     refused "$EINVAL" cp "$W/twice" "$F"
@@ -81,7 +81,8 @@ throttled() { cat "$M/.state/brokers/$1/throttled/$2/t" 2>/dev/null || true; }
     reason 'Keys go in "config"'
     refused "$EINVAL" bash -c "echo retention.msec=5 >>'$F'"
     reason 'retention.msec: unknown config key for this entity type; did you mean retention.ms?'
-    refused "$EINVAL" bash -c "echo retention.msec= >>'$F'"
+    refused "$ENOENT" bash -c "echo -retention.msec >>'$F'"
+    reason 'did you mean retention.ms?'
     refused "$EINVAL" bash -c "echo log.retention.hours=5 >'$F'"
     reason 'Set retention.ms instead, in milliseconds'
     refused "$EINVAL" put_line "$F" '{"version":1,"config":{"retention.msec":"5"}}'
@@ -102,8 +103,8 @@ throttled() { cat "$M/.state/brokers/$1/throttled/$2/t" 2>/dev/null || true; }
     is "$(jq -cS .config "$F")" '{"no.such.key":"old","retention.ms":"soon","segment.bytes":"4000"}'
     refused "$EINVAL" bash -c "echo no.such.key=new >>'$F'"
     refused "$EINVAL" sed -i s/old/new/ "$F"
-    echo no.such.key= >>"$F"
-    echo retention.ms= >>"$F"
+    echo -no.such.key >>"$F"
+    echo -retention.ms >>"$F"
     is "$(jq -cS .config "$F")" '{"segment.bytes":"4000"}'
     refused "$EINVAL" bash -c "echo no.such.key=old >>'$F'"
 }

@@ -69,7 +69,7 @@ echo '{"version":1,"config":{}}' >config/topics/other
 sed -i s/-1/5/ config/topics/orders 2>/dev/null
 rm config/topics/other
 echo log.retention.ms=7 >>config/brokers/\<default\>
-echo producer_byte_rate= >>config/clients/app
+echo -producer_byte_rate >>config/clients/app
 echo 'Deny Read * User:anna' >>kafka-acl/Topic/orders
 mkdir admin/delete_topics/orders
 echo '{"version":1,"topics":["orders","other"]}' >admin/delete_topics/.data

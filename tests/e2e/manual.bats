@@ -233,7 +233,7 @@ clicks_has() { is "$(field "$M/config/topics/clicks" '.config["max.message.bytes
     # A later commit does not undo a rollback by hand.
     push "$limit = 2000"
     pipeline 0
-    "$KAFKAFS" -o write --run "$LIVE" -- sh -c 'echo max.message.bytes= >>config/topics/clicks'
+    "$KAFKAFS" -o write --run "$LIVE" -- sh -c 'echo -max.message.bytes >>config/topics/clicks'
     push '.orders.config["flush.ms"] = 9'
     pipeline 1
     clicks_has default

@@ -76,11 +76,34 @@ succeeds() { "${@:2}"; }
 @test "a JSON config may come before its topic, and lines may only remove its keys" {
     store_config topics/later retention.ms=5 flush.ms=6
     refused "$ENOENT" bash -c 'echo segment.ms=900000 >>config/topics/later'
-    refused "$ENOENT" bash -c 'echo segment.ms= >>config/topics/typo'
-    echo flush.ms= >>config/topics/later
+    refused "$ENOENT" bash -c 'echo -segment.ms >>config/topics/typo'
+    echo -flush.ms >>config/topics/later
     topic later '{"0":[1]}'
     is "$(field config/topics/later .config)" '{"retention.ms":"5"}'
     grep -x retention.ms=5 .state/brokers/1/config/topics/later
+}
+
+@test "-KEY fails if the file lacks the key, and changes nothing" {
+    echo flush.ms=5 >>config/topics/t
+    echo 'SCRAM-SHA-512=[password=p]' >>config/users/u/.data
+    grep -r . config/{brokers,clients,topics,users} >"$W/before"
+    refused "$ENOENT" bash -c 'echo -segment.ms >>config/topics/t'
+    reason 'segment.ms is not set in this file'
+    refused "$ENOENT" bash -c 'echo -SCRAM-SHA-256 >>config/users/u/.data'
+    refused "$ENOENT" bash -c 'echo -producer_byte_rate >>config/clients/none'
+    refused "$ENOENT" bash -c 'echo -num.io.threads >>config/brokers/1'
+    refused "$ENOENT" cp <(echo -segment.ms) config/topics/t
+    echo -leader.replication.throttled.rate >>config/brokers/1
+    grep -r . config/{brokers,clients,topics,users} | diff "$W/before" -
+}
+
+@test "a replacement with -KEY can have several writers, or come through a temporary file" {
+    echo retention.ms=-1 >>config/topics/t
+    { echo -retention.ms && env echo flush.ms=2 && echo flush.messages=3; } >config/topics/t
+    is "$(field config/topics/t .config)" '{"flush.messages":"3","flush.ms":"2"}'
+    echo -flush.ms >config/topics/t.new
+    mv config/topics/t.new config/topics/t
+    is "$(field config/topics/t .config)" '{}'
 }
 
 @test "a save through a temporary name stays possible, but not for a mistyped original" {

@@ -59,7 +59,7 @@ restart_recipe() {
 
 @test "lines that leave no config node are no empty value" {
     start_kafkafs -o write
-    echo num.io.threads= >>"$M/config/brokers/1"
+    echo -leader.replication.throttled.rate >>"$M/config/brokers/1"
     : >>"$M/config/brokers/2"
     until_says '*/config/brokers/2: this node cannot be empty*' cat "$M/.state/errors"
     run -1 grep /config/brokers/1 "$M/.state/errors"

@@ -39,7 +39,7 @@ check_warnings_and_rates() {
     warns 'SCRAM-SHA-256=[password=secret]' config/users/User%3Aapp/.data 'use config/users/app'
     mkdir config/users/User%3Aapp/clients
     warns $RATE=1024.0 config/users/User%3Aapp/clients/c 'use config/users/app/clients/c'
-    warns $RATE= config/users/User%3Aapp/.data
+    warns -$RATE config/users/User%3Aapp/.data
     warns $RATE=9 config/users/%2A "use 'config/users/<default>'"
     warns $RATE=9 config/clients/default "use 'config/clients/<default>'"
     warns 'SCRAM-SHA-256=[password=secret]' config/users/default

@@ -126,9 +126,9 @@ is_healthy() {
     echo follower.replication.throttled.rate=0 >>config/brokers/2
     shows status 'throttle 0 bytes/s to 50 MB/s'
     [[ $TEXT != *unthrottled* ]]
-    echo follower.replication.throttled.replicas= >>config/topics/t
+    echo -follower.replication.throttled.replicas >>config/topics/t
     shows status 'throttle 50 MB/s' 'unthrottled on a new replica: t-0$'
-    echo leader.replication.throttled.replicas= >>config/topics/t
+    echo -leader.replication.throttled.replicas >>config/topics/t
     shows status 'no throttle' 'unthrottled: t-0$'
 }
 
@@ -340,7 +340,7 @@ topic_and_group() {
     shows topics/t/status '^PENDING broker 1 still uses earlier'
     start_broker 2
     shows topics/t/status '^PENDING broker 1 still uses earlier'
-    for change in retention.ms=70000 retention.ms=; do
+    for change in retention.ms=70000 -retention.ms; do
         echo "$change" >>config/topics/t
         shows topics/t/status '^PENDING brokers 1, 2 '
         eval "$(grep '^ *echo ' <<<"$TEXT")"

@@ -40,7 +40,7 @@ move() {
         key=${keys[RANDOM % 3]}
         case $((RANDOM % 5)) in
         0) echo "$key=$((RANDOM % 3 + 1))" >>config/topics/t ;;
-        1) echo "$key=" >>config/topics/t ;;
+        1) if grep -qF "$key" config/topics/t; then echo "-$key" >>config/topics/t; fi ;;
         2) echo "$key=$((RANDOM % 3 + 1))" >config/topics/t ;;
         3) printf '{ "config": {\n"%s" : "7", "retention.ms": "-1" }}' "$key" >config/topics/t ;;
         4) move $((RANDOM % 2)) "${targets[RANDOM % 5]}" ;;
@@ -52,6 +52,27 @@ move() {
     is "$(assigned t 0) $(assigned t 1)" "1,2 2,3"
 }
 
+@test "an empty value comes back after it was replaced or removed, and other keys stay" {
+    local empty='{"follower.replication.throttled.replicas":"","leader.replication.throttled.replicas":""}'
+    echo "{\"version\":1,\"config\":$empty}" | tee config/topics/t >config/topics/later
+    begin
+    echo leader.replication.throttled.replicas=0:1 >>config/topics/t
+    echo -follower.replication.throttled.replicas >>config/topics/t
+    rm config/topics/later
+    cat .state/undo >"$W/undo"
+    echo flush.ms=5 >>config/topics/t
+    dash -eu "$W/undo"
+    is "$(config topics/t) $(config topics/later)" "{\"flush.ms\":\"5\",${empty#\{} $empty"
+}
+
+@test "a script that runs twice does not remove a key twice" {
+    begin
+    echo flush.ms=5 >>config/topics/t
+    undo
+    run -1 dash "$W/undo"
+    is "$output" 'skipped, changed since: echo -flush.ms >> config/topics/t'
+}
+
 # steps KEY: the values that the script writes to the key, in its order. A removal shows as a dash.
 steps() { sed -n "s/^then echo '\?$1=\([0-9]\+\).*/\1/p; s/^then echo -$1 .*/-/p" .state/undo | xargs; }
 
@@ -61,7 +82,7 @@ steps() { sed -n "s/^then echo '\?$1=\([0-9]\+\).*/\1/p; s/^then echo -$1 .*/-/p
     echo max.message.bytes=5 >>config/topics/u
     echo max.message.bytes=20 >>config/topics/t
     echo max.message.bytes=2000000 >>config/topics/t
-    echo max.message.bytes= >>config/topics/u
+    echo -max.message.bytes >>config/topics/u
     is "$(steps max.message.bytes) / $(steps flush.ms)" '- / -'
     grep 'what undoes it: echo max.message.bytes=20 >> config/topics/t' .state/events
     run -1 undo # The new topics stay.
@@ -124,7 +145,7 @@ steps() { sed -n "s/^then echo '\?$1=\([0-9]\+\).*/\1/p; s/^then echo -$1 .*/-/p
 @test "a new topic of the same name is left alone" {
     echo segment.ms=5 >>config/topics/t
     begin
-    echo segment.ms= >>config/topics/t
+    echo -segment.ms >>config/topics/t
     delete_topic t
     settle
     echo '{"partitions":1}' >brokers/topics/t

@@ -63,7 +63,7 @@ remount() {
 @test "undo: an unreadable config does not count as one without the key" {
     echo flush.ms=1 >>config/topics/t
     remount
-    echo flush.ms= >>config/topics/t
+    echo -flush.ms >>config/topics/t
     undo_cannot_read config/topics/t
 }
 

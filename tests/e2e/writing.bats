@@ -84,10 +84,10 @@ print(json.dumps({"version":1,"partitions":{str(i):[1+i%3] for i in range(20000)
     cat "$W/big" >"$M/app/copy"
     cmp "$W/big" "$M/app/copy"
     python3 -c 'print("{\"version\":1,\"config\":{" + "".join("\"unknown.key.%d\":\"%050d\"," % (i, i) for i in range(1, 5001))
-        + "\"retention.ms\":\"9\"}}", end="")' >"$W/config"
+        + "\"log.retention.ms\":\"9\"}}", end="")' >"$W/config"
     F=$M/config/brokers/1 # plugins have keys of their own
     cat "$W/config" >"$F"
-    is "$(value retention.ms)" 9
+    is "$(value log.retention.ms)" 9
     is "$(value unknown.key.5000)" "$(printf %050d 5000)"
 }
 
@@ -98,7 +98,7 @@ print(json.dumps({"version":1,"partitions":{str(i):[1+i%3] for i in range(20000)
     echo retention.ms=70000 >>"$F"
     is "$(value retention.ms)" 70000
     is "$(value cleanup.policy)" compact
-    echo cleanup.policy= >>"$F"
+    echo -cleanup.policy >>"$F"
     is "$(field "$F" '.config | keys')" retention.ms
     topic fresh '{"0":[1]}'
     echo segment.bytes=1048576 >>"$M/config/topics/fresh"

@@ -60,7 +60,7 @@ def an_unset_variable_drops_neither_messages_nor_a_password(c):
     topic, user = 'config/topics/unset', 'config/users/unset/.data'
     c.full_topic('unset')
     c.given('set-password unset secret')
-    reasons = [c.refused(f'echo {key}=${{UNSET-}} >> {file}', 'EPERM', f'echo -{key} >> {file}')
+    reasons = [c.refused(f'echo {key}=${{UNSET-}} >> {file}', 'EINVAL', f'echo -{key} >> {file}')
                for key, file in (('retention.ms', topic), ('SCRAM-SHA-256', user))]
     c.intact('unset')
     c.login('unset', 'none')

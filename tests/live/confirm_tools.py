@@ -82,7 +82,7 @@ def no_tool_changes_anything(row):
     assert not failures, '\n'.join(failures)
     for tool in row.guarded:
         c.refused(WRITERS[tool].format(row.file), 'EPERM')
-    # A replacement with the line that an unset variable gives keeps the key, or is refused.
+    # A replacement with the line that an unset variable gives is refused.
     text = (c.dir / 'new').read_text()
     (c.dir / 'new').write_text(re.sub(r'^-(\S+)$', r'\1=', text))
     for command in WRITERS.values() if row.appends else ():

@@ -15,7 +15,7 @@ REQUESTS = (
     'grep -v ^kafkafs_data_age .state/metrics', 'cat .state/plans/balance', 'cat .state/brokers/1/safe_to_stop',
     'echo retention.ms=7 >>config/topics/team.a', 'echo -retention.ms >>config/topics/team.a', 'echo flush.ms=7 >>config/topics/team.b',
     'mkdir admin/delete_topics/team.a', 'echo "team.a 0 50" >.state/admin/delete_records', 'echo "team.a 0 90" >.state/groups/billing/offsets',
-    'echo "Deny Read * User:team" >>kafka-acl/Topic/team.a', 'echo producer_byte_rate= >>config/users/team/.data')
+    'echo "Deny Read * User:team" >>kafka-acl/Topic/team.a', 'echo -producer_byte_rate >>config/users/team/.data')
 # This prints what the request says, its status, and the preview of a held write without its id.
 OUTCOME = '({}) 2>&1; echo "status $?"; cat .state/held/* 2>/dev/null | cut -d" " -f2-; rm -f .state/held/*'
 

@@ -28,7 +28,7 @@ def only_a_quota_at_the_advised_path_limits_the_user(c):
     c.shows('quotas user=metered', 'producer_byte_rate=10485760')
     c.shows('quotas user=User:metered', 'producer_byte_rate=1024')
 
-    c.sh(f'echo producer_byte_rate= >> {advised}')
+    c.sh(f'echo -producer_byte_rate >> {advised}')
     c.catch_up()
     equal(throttle_ms(c, 'metered', 'metered'), 0)
     c.sh(f'echo producer_byte_rate=1024.0 >> {advised}')

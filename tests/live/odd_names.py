@@ -26,7 +26,7 @@ def each_resource_has_its_own_file(c):
     for n, (name, file) in enumerate(files.items()):
         c.sh(write_acls(file, **{f'n{n}': 'Deny', 'added': 'Allow'}))
         c.shows(f'acls {name}', f'added=ALLOW n{n}=DENY')
-    c.sh('echo request_percentage= >> config/users/%2E%2E/.data')
+    c.sh('echo -request_percentage >> config/users/%2E%2E/.data')
     c.shows('quotas user=..', 'none')
     run_undo(c)
     c.shows('quotas user=..', 'request_percentage=3')

@@ -81,7 +81,7 @@ def zookeeper_is_carried_too(old, new):
     old.topic('table', '1,2/2,1', 'cleanup.policy=compact min.cleanable.dirty.ratio=0.10 min.insync.replicas=2')
     save = f'"$KAFKAFS" --cat zk://{old.servers.zookeeper} {FILE} > $W/saved'
     new.refused(f'{save}; cp $W/saved {FILE}', 'EINVAL', 'topic ancient: .*message.format.version')
-    old.sh('echo message.format.version= >> config/topics/ancient')
+    old.sh('echo -message.format.version >> config/topics/ancient')
     new.sh(f'{save}; cp $W/saved {FILE}; cmp $W/saved {FILE}')
     alike(old, new)
 

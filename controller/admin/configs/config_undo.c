@@ -18,9 +18,24 @@ static char *file_of(const struct entity_update *u)
     return g_strconcat(file, u->entity.kind == ENTITY_USER ? "/.data" : "", NULL);
 }
 
+/* No line can set a blank value, so this command edits the document. It first creates a file that the write removed. */
+static char *blank_value_command(const struct entity_update *u, const char *key, const char *value, const char *file)
+{
+    g_autoptr(GString) filter = g_string_new(".config[");
+    json_append_string(filter, key);
+    json_append_string(g_string_append(filter, "]="), value);
+    g_autofree char *edit = text_shell_word(filter->str), *word = text_shell_word(file);
+    g_autofree char *create =
+            g_strdup_printf("{ [ -e %s ] || echo '{\"version\":1,\"config\":{}}' > %s; } && ", word, word);
+    return g_strdup_printf("%sjson=$(jq -ce %s %s) && printf '%%s\\n' \"$json\" > %s",
+            u->op->scope == SCOPE_NODE ? create : "", edit, word, word);
+}
+
 char *config_command(const struct entity_update *u, const char *key, const char *value)
 {
     g_autofree char *file = file_of(u);
+    if (value && value[strspn(value, " \t\r")] == '\0')
+        return blank_value_command(u, key, value, file);
     g_autofree char *line = value ? g_strconcat(key, "=", value, "\n", NULL) : g_strconcat("-", key, "\n", NULL);
     return undo_write_command(line, strlen(line), ">>", file);
 }
@@ -52,13 +67,12 @@ static void require_same_fallback(GString *condition, struct mirror *m, const st
     }
 }
 
-/* Returns why no `key=value` line can restore the old value, or NULL if one can. */
+/* Returns why no command can restore the old value, or NULL if one can. */
 static const char *why_not_restorable(const struct entity_update *u, const char *key, const char *old)
 {
-    g_autofree char *encoded = config_encoded_path(&u->entity.dialect, u->path),
-                    *trimmed = old ? g_strstrip(g_strdup(old)) : NULL;
+    g_autofree char *encoded = config_encoded_path(&u->entity.dialect, u->path);
     if (strpbrk(key, "=# \t\n\"") || strstr(key, TEXT_NUL) ||
-            (old && (*key == '-' || !*trimmed || strchr(old, '\n') || strstr(old, TEXT_NUL))))
+            (old && (*key == '-' || strchr(old, '\n') || strstr(old, TEXT_NUL))))
         return "cannot be written as a line";
     if (old && protected_is_secret(&u->entity, key))
         return "is secret";
@@ -88,11 +102,6 @@ static char *why_harmful(const struct admin *a, const struct entity_update *u, c
     return worse ? g_strdup("the old value may keep fewer messages, or keep them less safely") : NULL;
 }
 
-static bool is_throttle(const char *key)
-{
-    return strstr(key, ".replication.throttled.") != NULL;
-}
-
 /* Records the step that gives the key the value `old`, or removes it if that is NULL. */
 static void add_restore_step(
         const struct admin *a, const struct entity_update *u, const char *key, const char *old, struct plan *plan)
@@ -118,10 +127,10 @@ static void add_restore_step(
         require_same_fallback(condition, a->mirror, u, key);
     if (u->entity.kind == ENTITY_TOPIC)
         undo_require_same_topic(condition, a->mirror, u->entity.name);
-    if (now && is_throttle(key))
+    if (now && config_is_throttle(&u->entity, key))
         g_string_prepend(condition, "moves_end && ");
     undo_step(plan, condition->str, command);
-    if (!old && is_throttle(key))
+    if (!old && config_is_throttle(&u->entity, key))
         undo_watch_throttle(plan, file);
 }
 
@@ -171,7 +180,7 @@ static void undo_key(const struct admin *a, const struct entity_update *u, const
     const char *old = g_hash_table_lookup(u->before, key);
     add_restore_step(a, u, key, old, &(struct plan){.record = &own});
     g_autofree char *state = state_digest(a, u, u->before), *first = NULL;
-    bool may_merge = !is_throttle(key) && !protected_is_secret(&u->entity, key);
+    bool may_merge = !config_is_throttle(&u->entity, key) && !protected_is_secret(&u->entity, key);
     bool merges =
             may_merge && undo_script_find_step(a->undo, u->path, key, state, u->entity.kind == ENTITY_BROKER, &first);
     g_autofree char *merged = merges ? merged_undo_lines(a, u, key, first) : NULL;
@@ -277,8 +286,9 @@ void config_undo(const struct admin *a, void *state, struct plan *plan)
     g_autoptr(GHashTable) restored = config_pairs(u->value);
     bool throttles = false, only_adds_throttle = mirror_exists(a->mirror, REASSIGN_PARTITIONS);
     for (guint i = 0; i < keys->len; i++) {
-        throttles |= is_throttle(keys->pdata[i]);
-        only_adds_throttle &= is_throttle(keys->pdata[i]) && g_hash_table_contains(u->after, keys->pdata[i]);
+        throttles |= config_is_throttle(&u->entity, keys->pdata[i]);
+        only_adds_throttle &=
+                config_is_throttle(&u->entity, keys->pdata[i]) && g_hash_table_contains(u->after, keys->pdata[i]);
     }
     plan->record->kind = !throttles ? UNDO_OTHER : only_adds_throttle ? UNDO_LATE_THROTTLE : UNDO_THROTTLE;
     if (u->op->temporary)

@@ -9,12 +9,12 @@
 #include "controller/moves/throttle_ledger.h"
 #include "fs/base/text.h"
 
-/* Returns whether a warning can offer a `key=value` line for this value. An empty value would remove the key. */
+/* Returns whether a warning can offer a command that sets this value. */
 static bool can_print_line(const struct config_entity *e, const char *key, const char *value)
 {
     if (!value)
         return true;
-    return *value && !strchr(value, '\n') && strcmp(value, HIDDEN_VALUE) != 0 && !protected_is_secret(e, key);
+    return !strchr(value, '\n') && strcmp(value, HIDDEN_VALUE) != 0 && !protected_is_secret(e, key);
 }
 
 void config_warn_of_reverts(const struct admin *a, const struct entity_update *u, struct plan *plan)

@@ -102,6 +102,8 @@ static void merge_edits(const struct admin *a, struct entity_update *u, struct p
     u->path = op->path;
     u->before = config_pairs(u->node.now);
     u->after = config_merge(&u->entity, u->before, op);
+    if (refuse_absent_keys(a, u, plan))
+        return;
     /* An unchanged min.insync.replicas is not sent (min_isr_write.h), so keep the old spelling of the number. */
     if (admin_kind(a).polled && min_isr_write_is_repeated(u))
         g_hash_table_replace(u->after, g_strdup(MIN_ISR), g_strdup(g_hash_table_lookup(u->before, MIN_ISR)));
@@ -166,9 +168,7 @@ static int guard_protected_keys(const struct admin *a, struct entity_update *u, 
             continue;
         }
         g_autofree char *command = config_command(u, key, NULL);
-        const char *hint = op->scope == SCOPE_NODE   ? "To replace the file, use cp, not mv. "
-                           : op->scope == SCOPE_KEYS ? "The value is empty, as from an unset variable. "
-                                                     : "";
+        const char *hint = op->scope == SCOPE_NODE ? "To replace the file, use cp, not mv. " : "";
         if (op->scope != SCOPE_LINES)
             return explain(
                     EPERM, ret_why, "%s is protected: %s. %sTo remove the key: %s", text_clip(key), why, hint, command);

@@ -1,5 +1,6 @@
 #include "controller/admin/configs/unshown_keys.h"
 
+#include "controller/config/nearest.h"
 #include "controller/kafka/lookup.h"
 #include "controller/readers/settings.h"
 #include "fs/base/text.h"
@@ -18,14 +19,18 @@ static void check_topic(const struct admin *a, const struct entity_update *u, co
     }
 }
 
-/* Adds all `keys` to `unshown` if the cluster describes only a few broker keys. The test asks for a key that every
- * Kafka release has, because the written key may be a plugin's, which is described only once it is set. */
-static void check_brokers(const struct admin *a, const GPtrArray *keys, GHashTable *unshown, struct plan *plan)
+/* Returns whether the cluster describes only a few broker keys. The test asks for a key that every Kafka release has,
+ * because the written key may be a plugin's, which is described only once it is set. */
+static bool hides_broker_keys(struct query *q)
 {
     static const char *const usual[] = {"log.cleaner.threads", NULL};
-    struct query *q = a->write->query;
     g_autoptr(GHashTable) effective = config_pairs(NULL), in_file = config_pairs(NULL);
-    if (settings_describe(q, q->readers->polled_broker, usual, effective, in_file, NULL) != EOPNOTSUPP)
+    return settings_describe(q, q->readers->polled_broker, usual, effective, in_file, NULL) == EOPNOTSUPP;
+}
+
+static void check_brokers(const struct admin *a, const GPtrArray *keys, GHashTable *unshown, struct plan *plan)
+{
+    if (!hides_broker_keys(a->write->query))
         return;
     for (guint i = 0; i < keys->len; i++) {
         g_hash_table_add(unshown, g_strdup(keys->pdata[i]));
@@ -48,4 +53,30 @@ void find_unshown_keys(const struct admin *a, const struct entity_update *u, GHa
         check_topic(a, u, keys, unshown, plan);
     else if (u->entity.kind == ENTITY_BROKER)
         check_brokers(a, keys, unshown, plan);
+}
+
+bool refuse_absent_keys(const struct admin *a, const struct entity_update *u, struct plan *plan)
+{
+    const struct config_table *table = config_entity_table(&a->dialect, u->entity.kind);
+    /* A replacement that sets keys has an effect anyway, and it is stored again each time one of its writers closes the
+     * file. In a new temporary file, `-KEY` is meant for the file that it will replace. */
+    g_autofree char *original = u->node.exists ? NULL : write_original_path(a);
+    if (u->op->scope != SCOPE_KEYS && (original || config_edits_set_keys(u->op->edits)))
+        return false;
+    for (guint i = 0; u->op->edits && i < u->op->edits->len; i++) {
+        const struct config_edit *edit = &g_array_index(u->op->edits, struct config_edit, i);
+        if (!edit->must_exist || g_hash_table_contains(u->before, edit->key) ||
+                config_is_throttle(&u->entity, edit->key))
+            continue;
+        if (!config_is_well_formed(u->node.now) ||
+                (admin_kind(a).polled && u->entity.kind == ENTITY_BROKER && hides_broker_keys(a->write->query)))
+            return false;
+        const char *meant = config_entity_def(&u->entity, edit->key) ? NULL
+                            : table                                  ? config_nearest_key(table, edit->key)
+                                                                     : config_meant_broker_key(&a->dialect, edit->key);
+        plan_refuse(plan, ENOENT, "%s is not set in this file, so nothing was changed%s%s%s", text_clip(edit->key),
+                meant ? "; did you mean " : "", meant ? meant : "", meant ? "?" : "");
+        return true;
+    }
+    return false;
 }

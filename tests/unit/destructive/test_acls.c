@@ -137,7 +137,8 @@ static void test_removing_a_credential_is_held(void **state)
 {
     fake.scram_user = "alice";
     fake_mount(MOUNT_CONFIRM);
-    assert_refused(fs_append("/config/users/alice", "SCRAM-SHA-512=\n"), EPERM, "echo -SCRAM-SHA-512 >>");
+    assert_refused(fs_append("/config/users/alice", "SCRAM-SHA-512=\n"), EINVAL, "echo -SCRAM-SHA-512 >>");
+    assert_refused(fs_append("/config/users/alice", "-SCRAM-SHA-256\n"), ENOENT, "SCRAM-SHA-256 is not set");
     assert_held(fs_append("/config/users/alice", "-SCRAM-SHA-512\n"), "user alice loses its credential");
     assert_sends(fs_confirm(), "AlterUserScramCredentials [alice 2] []\n");
 }

@@ -34,30 +34,40 @@ static void test_dropping_a_protected_key_by_omission_is_guarded(void **state)
     assert_refused(fs_write(ORDERS, "{'version':1,'config':{'segment.ms':'60000'}}"), EPERM, "retention.ms");
 }
 
-static void test_an_empty_value_drops_only_an_unprotected_key(void **state)
+static void test_an_empty_value_drops_no_key(void **state)
 {
     fake_set_config("topics/orders", "segment.ms", "60000");
     fake_set_config("brokers/2", "log.retention.ms", "-1");
-    fake_mount(MOUNT_CONFIRM);
-    assert_refused(fs_append(ORDERS, "retention.ms= \n"), EPERM, "echo -retention.ms >> config/topics/orders");
-    assert_refused(fs_append(ORDERS, "-segment.ms\nretention.ms=\n"), EPERM, "unset variable");
-    assert_refused(fs_append("/config/brokers/2", "log.retention.ms=\n"), EPERM, "echo -log.retention.ms >>");
-    assert_string_equal(fs_held(), "");
-    assert_sends(fs_append(ORDERS, "segment.ms=\n"), ALTER_TOPIC("orders", DELETE("segment.ms")));
+    fake_mount(MOUNT_NOGUARD);
+    assert_refused(fs_append(ORDERS, "segment.ms= \r\n"), EINVAL, "echo -segment.ms >> config/topics/orders");
+    assert_refused(fs_append(ORDERS, "-segment.ms\nretention.ms=\n"), EINVAL, "unset variable");
+    assert_refused(fs_write(ORDERS, "retention.ms=\n"), EINVAL, "echo -retention.ms >>");
+    assert_refused(fs_append("/config/brokers/2", "log.retention.ms=\n"), EINVAL, "echo -log.retention.ms >>");
+    assert_sends(fs_append(ORDERS, "-segment.ms\n"), ALTER_TOPIC("orders", DELETE("segment.ms")));
 }
 
-static void test_without_guards_an_empty_value_drops_any_key(void **state)
+static void test_only_a_key_that_is_set_can_be_removed(void **state)
 {
     fake_mount(MOUNT_NOGUARD);
-    assert_sends(fs_append(ORDERS, "retention.ms=\r\n"), ALTER_TOPIC("orders", DELETE("retention.ms")));
+    assert_refused(fs_append(ORDERS, "-retention.ms\n-segment.ms\n"), ENOENT, "segment.ms is not set");
+    assert_refused(fs_append(ORDERS, "-retention.mss\n"), ENOENT, "did you mean retention.ms?");
+    assert_refused(fs_append("/config/brokers/2", "-retention.ms\n"), ENOENT, "did you mean log.retention.ms?");
+    assert_sends(fs_append(ORDERS, "flush.ms=1\n-flush.ms\n"), ALTER_TOPIC("orders", DELETE("flush.ms")));
+    assert_sends(fs_append("/config/brokers/2", "-leader.replication.throttled.rate\n"),
+            ALTER_BROKER("2", DELETE("leader.replication.throttled.rate")));
+    /* Another client sets one key and removes another after the last poll. */
+    fake_set_config("topics/orders", "segment.ms", "60000");
+    fake_set_config("topics/orders", "retention.ms", NULL);
+    assert_refused(fs_append(ORDERS, "-retention.ms\n"), ENOENT, "retention.ms is not set");
+    assert_sends(fs_append(ORDERS, "-segment.ms\n"), ALTER_TOPIC("orders", DELETE("segment.ms")));
 }
 
 static void test_mistyped_lines_name_their_cause(void **state)
 {
     static const char *const cases[][3] = {{ORDERS, "-\n", ": -KEY"}, {ORDERS, "- retention.ms\n", ": -KEY"},
             {ORDERS, "-retention.ms=-1\n", ": -KEY"}, {ORDERS, "-retention.ms segment.ms\n", ": -KEY"},
-            {ORDERS, "-retention.mss\n", "did you mean retention.ms?"},
-            {"/config/brokers/2", "-retention.ms\n", "did you mean log.retention.ms?"},
+            {"/config/brokers/2", "retention.ms=-1\n", "Set log.retention.ms instead"},
+            {"/config/brokers/<default>", "remote.storage.enable=true\n", "Set it in config/topics instead"},
             {ORDERS, "log.retention.hours=24\n", "Set retention.ms instead, in milliseconds"},
             {"/config/brokers/<default>", "log.retention.minutes=5\n", "multiply the value by 60000"},
             {"/config/brokers/2", "log.roll.hours=5\n", "Set log.roll.ms instead"},
@@ -70,6 +80,10 @@ static void test_mistyped_lines_name_their_cause(void **state)
         assert_refused(fs_append(cases[i][0], cases[i][1]), EINVAL, cases[i][2]);
     assert_refused(fs_write("/config/brokers/2", "{'version':1,'config':{'log.retention.hours':'1'}}"), EINVAL,
             "Set log.retention.ms instead");
+    assert_refused(fs_write("/config/brokers/2", "{'version':1,'config':{'retention.ms':'-1'}}"), EINVAL,
+            "Set log.retention.ms instead");
+    assert_sends(fs_append("/config/brokers/2", "compression.type=lz4\n"),
+            ALTER_BROKER("2", SET("compression.type", "lz4")));
 }
 
 static void test_a_compacted_internal_topic_stays_compacted(void **state)
@@ -193,8 +207,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
             FAKE_TEST(test_an_appended_line_changes_one_key),
             FAKE_TEST(test_dropping_a_protected_key_by_omission_is_guarded),
-            FAKE_TEST(test_an_empty_value_drops_only_an_unprotected_key),
-            FAKE_TEST(test_without_guards_an_empty_value_drops_any_key),
+            FAKE_TEST(test_an_empty_value_drops_no_key),
+            FAKE_TEST(test_only_a_key_that_is_set_can_be_removed),
             FAKE_TEST(test_mistyped_lines_name_their_cause),
             FAKE_TEST(test_a_compacted_internal_topic_stays_compacted),
             FAKE_TEST(test_a_held_file_replaces_only_writes_of_the_keys_that_it_changes),

@@ -94,7 +94,7 @@ static void test_a_config_without_keys_is_unknown(void **state)
     fake_set_config("topics/orders", "retention.ms", "-1");
     fake_mount(MOUNT_CONFIRM);
     fake.after = lack_all_keys;
-    assert_refused(fs_append("/config/topics/orders", "retention.ms=\n"), EOPNOTSUPP, "keys could be lost");
+    assert_refused(fs_append("/config/topics/orders", "-retention.ms\n"), EOPNOTSUPP, "keys could be lost");
 }
 
 static void change_leader(struct fake_call *c)

@@ -184,7 +184,7 @@ static void test_log_levels(void **state)
             {"state.change.logger=TRACE\n", "state.change.logger=TRACE"}, {"com.a.B$C=INFO\n", "'com.a.B$C=INFO'"},
             {"log4j.rootLogger=INFO, stdout\n", "root=INFO"}, {"log4j.logger.kafka=ERROR\n", "kafka=ERROR"},
             {"audit.log.level=DEBUG\n", NULL}, {"kafka.audit.level=DEBUG\n", NULL}, {"com.a.on.failure=warn\n", NULL},
-            {"kafka.plugin.size=5\n", NULL}, {"root=\n", NULL}, {"{\"config\":{\"root\":\"WARN\"}}\n", NULL}};
+            {"kafka.plugin.size=5\n", NULL}};
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
         g_autofree char *why = NULL,
                         *end = g_strconcat("broker-loggers --entity-name 1 --add-config ", cases[i][1], NULL);
@@ -193,6 +193,7 @@ static void test_log_levels(void **state)
             fail_msg("%s: %s", cases[i][0], why ? why : "accepted");
     }
     assert_int_equal(append("/config/brokers/1", "{\"config\":{\"root\":\"WARN\"}}", "root=WARN\n", NULL), 0);
+    assert_int_equal(append("/config/brokers/1", "{\"config\":{\"root\":\"WARN\"}}", "-root\n", NULL), 0);
 }
 
 int main(void)

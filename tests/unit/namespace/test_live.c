@@ -213,7 +213,7 @@ static void test_broker_validation(void **state)
     check(REQ_APPEND, "/config/brokers/1", "num.io.threads=100\n", "create *");
     rejection = "too many";
     check(REQ_APPEND, "/config/brokers/1", "num.io.threads=100\n", "EINVAL: too many");
-    check(REQ_APPEND, FULL, "x=\n", "set *"); /* a repair */
+    check(REQ_APPEND, FULL, "-x\n", "set *"); /* a repair */
 }
 
 static void test_last_in_sync_replica(void **state)
@@ -318,8 +318,8 @@ static void test_plain_writes(void **state)
 static void test_missing_value_is_no_removal(void **state)
 {
     node(FULL, CONFIG(PAIR("retention.ms", "-1")), 1, 0);
-    guarded(REQ_APPEND, FULL, "retention.ms=", "EPERM: *");
-    check(REQ_SET, FULL, "retention.ms=\n", "set *\"-1\"* was kept* | no record");
+    check(REQ_APPEND, FULL, "retention.ms=", "EINVAL: *");
+    check(REQ_SET, FULL, "retention.ms=\n", "EINVAL: *");
 }
 
 static void test_writes_without_effect(void **state)
@@ -329,7 +329,8 @@ static void test_writes_without_effect(void **state)
     actions.admin.guard = true;
     check(REQ_CREATE, T "u", "{\"partitions\":{\"0\":[1]},\"config\":{}}", "EINVAL: *are ignored*");
     check(REQ_SET, FULL, "{\"config\":{},\"retention.ms\":\"-1\"}", "EINVAL: *no effect*");
-    check(REQ_APPEND, "/config/brokers/1", "retention.ms=-1\n", "create * | Kafka has no broker key *");
+    check(REQ_APPEND, "/config/brokers/1", "retention.ms=-1\n", "EINVAL: *no effect*");
+    check(REQ_APPEND, "/config/brokers/1", "log.retention.mss=-1\n", "create * | Kafka has no broker key *");
     check(REQ_CREATE, "/kafka-acl/Cluster/mine", ACLS(ACL("a", "Deny")), "EINVAL: *kafka-cluster");
     check(REQ_CREATE, "/kafka-acl/Cluster/kafka-cluster", ACLS(ACL("a", "Deny")), "create *");
     check_request((struct request){.type = REQ_MKDIR, T "empty/partitions/1", .context = CONTEXT_COPY, .mode = 0777},

@@ -45,6 +45,15 @@ static void test_control_under_another_cluster_id_the_validation_is_applied(void
     assert_string_equal(fake_config("brokers/", "log.cleanup.policy"), "compact");
 }
 
+static void test_a_broker_key_that_is_never_shown_can_be_removed(void **state)
+{
+    fake.service = fake_redpanda;
+    fake_mount(MOUNT_WRITE);
+    assert_applies(DEFAULT, "log.cleanup.policy=compact\n");
+    assert_applies(DEFAULT, "-log.cleanup.policy\n");
+    assert_null(fake_config("brokers/", "log.cleanup.policy"));
+}
+
 static void test_a_dropped_key_is_named_at_once(void **state)
 {
     fake.service = fake_redpanda;
@@ -131,6 +140,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
             FAKE_TEST(test_a_held_write_changes_nothing_on_redpanda),
             FAKE_TEST(test_control_under_another_cluster_id_the_validation_is_applied),
+            FAKE_TEST(test_a_broker_key_that_is_never_shown_can_be_removed),
             FAKE_TEST(test_a_dropped_key_is_named_at_once),
             FAKE_TEST(test_a_new_topic_has_the_warning_too),
             FAKE_TEST(test_control_a_key_that_kafka_does_not_show_yet_is_not_called_dropped),
