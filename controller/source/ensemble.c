@@ -46,6 +46,11 @@ static void note_outcome(void *errors, const char *path, const char *what)
     journal_error(errors, ETIMEDOUT, path, "the connection was lost during this change; outcome: %s", what);
 }
 
+static bool is_secret(const char *path)
+{
+    return path_has(path, PATH_SECRET);
+}
+
 static int open_store(const struct source *s, const struct source_mount *mount, const struct store_config *config,
         struct store **ret, char **ret_why)
 {
@@ -56,6 +61,8 @@ static int open_store(const struct source *s, const struct source_mount *mount, 
             .detour = s->options.detour,
             .roots = path_roots(),
             .needed = "brokers",
+            .is_secret = is_secret,
+            .readers_node = "/controller", /* A running broker has made it, so it shows their zookeeper.set.acl. */
             .session_timeout_ms = SESSION_TIMEOUT_MS,
             .read_only = !s->kind.writable,
             .mirror = mount->mirror,

@@ -15,7 +15,7 @@ jute_dep = declare_dependency(link_with: libjute, dependencies: tree_dep)
 
 # a live ensemble: a client of our own, since Debian's has neither TLS nor recursive watches
 libzookeeper = static_library('store_zookeeper', files(
-    'zookeeper/follower.c', 'zookeeper/login.c', 'zookeeper/news.c', 'zookeeper/outcome.c', 'zookeeper/reader.c',
+    'zookeeper/acl.c', 'zookeeper/follower.c', 'zookeeper/login.c', 'zookeeper/news.c', 'zookeeper/outcome.c', 'zookeeper/reader.c',
     'zookeeper/servers.c', 'zookeeper/session.c', 'zookeeper/transactions.c', 'zookeeper/zookeeper_store.c'),
     include_directories: root, dependencies: [jute_dep, net_dep, tree_dep])
 zookeeper_dep = declare_dependency(link_with: libzookeeper, dependencies: [jute_dep, net_dep, tree_dep])

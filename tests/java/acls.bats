@@ -69,3 +69,29 @@ says_after_settled() {
     as_kafka shell "getAcl /config/users/bob"
     is "$(grep "^'" "$W/shell")" "'sasl,'kafka"
 }
+
+# new_user NAME: creates a user and a znode below it, with the login in $R/who.
+new_user() {
+    stop_kafkafs
+    C=zk://$Z start_kafkafs -o write,raw --zk-auth-file="$R/who"
+    mkdir -p "$M/config/users/$1/clients"
+    printf secret >"$M/config/users/$1/clients/app"
+}
+
+@test "a new secret is private below an open parent, unless the brokers set no ACLs" {
+    cp "$R/client.jaas" "$R/who"
+    new_user no_broker
+    printf public >"$M/config/open"
+    echo digest admin:secret >"$R/who"
+    shell "create /controller {} sasl:kafka:cdrwa,world:anyone:r"
+    new_user secure
+    as_kafka shell "setAcl /controller world:anyone:cdrwa"
+    new_user unsecured
+    stop_kafkafs
+    C=zk://$Z start_kafkafs
+    refused "$EACCES" ls "$M/config/users/no_broker"
+    refused "$EACCES" ls "$M/config/users/secure"
+    is "$(cat "$M/config/open" "$M/config/users/unsecured/clients/app")" publicsecret
+    as_kafka shell "getAcl /config/users/"{no_broker,secure}/clients/app
+    is "$(sed -n "s/^'\([^:]*\).*/\1/p" "$W/shell")" "sasl,'kafka"$'\n'"digest,'admin"$'\n'"sasl,'kafka"
+}

@@ -2,6 +2,7 @@
 
 #include <string.h>
 #include "fs/base/clock.h"
+#include "fs/store/zookeeper/acl.h"
 #include "fs/store/zookeeper/outcome.h"
 #include "fs/tree/path.h"
 #include "fs/tree/zerr.h"
@@ -26,7 +27,7 @@ struct call {
     struct transactions *all;
     struct txn *txn;
     enum call_state state;
-    GHashTable *acls; /* parent -> GBytes, as they came; NULL: to be answered */
+    GHashTable *acls; /* path -> its ACL (acl.h); NULL: to be answered, or the node is missing */
     guint asked;      /* ACLs still to come */
     bool denied;      /* one of them may not be known */
     int tries;
@@ -41,6 +42,12 @@ struct transactions {
     GQueue calls;      /* struct call */
     GPtrArray *untold; /* struct call, CALL_LOST: their callers could not wait for the outcome */
 };
+
+static void acl_free(gpointer acl)
+{
+    if (acl)
+        g_array_unref(acl);
+}
 
 static void call_free(gpointer arg)
 {
@@ -268,34 +275,20 @@ static bool check(struct call *c)
     return rc == ZOK;
 }
 
-/* ---- ACLs: a new node gets its parent's, as Kafka gives both the same ---- */
+/* ---- ACLs: a new node gets its parent's, unless it is secret (zookeeper.h) ---- */
 
 struct acl_question {
     struct call *call;
-    char *parent;
+    char *path;
 };
-
-/* The list as it came; NULL if a part of it was not told: who may not change an ACL sees `x` for the passwords in it.
- */
-static GBytes *read_acl(struct jute_reader r)
-{
-    const uint8_t *start = r.at;
-    bool told = true;
-    for (int32_t n = jute_count(&r, 12); n > 0 && !r.bad; n--) {
-        jute_int(&r);
-        g_autofree char *scheme = jute_string(&r), *id = jute_string(&r);
-        told &= !(g_strcmp0(scheme, "digest") == 0 && id && g_str_has_suffix(id, ":x"));
-    }
-    return told && !r.bad ? g_bytes_new(start, (gsize)(r.at - start)) : NULL;
-}
 
 static void take_acl(void *arg, struct reply *reply)
 {
     struct acl_question *q = arg;
     struct call *c = q->call;
-    GBytes *acl = reply->rc == ZOK ? read_acl(reply->body) : NULL;
+    GArray *acl = reply->rc == ZOK ? acl_read(reply->body) : NULL;
     if (acl)
-        g_hash_table_replace(c->acls, g_strdup(q->parent), acl);
+        g_hash_table_replace(c->acls, g_strdup(q->path), acl);
     else if (reply->rc != ZNONODE && reply->rc != ZCONNECTIONLOSS)
         c->denied = true;
     c->asked--;
@@ -307,51 +300,64 @@ static void take_acl(void *arg, struct reply *reply)
     } else if (c->asked == 0) {
         c->state = CALL_READY;
     }
-    g_free(q->parent);
+    g_free(q->path);
     g_free(q);
+}
+
+static void ask_acl(struct call *c, const char *path)
+{
+    if (!g_hash_table_insert(c->acls, g_strdup(path), NULL))
+        return;
+    struct acl_question *q = g_new(struct acl_question, 1);
+    *q = (struct acl_question){c, g_strdup(path)};
+    g_autofree char *real = follower_real_path(c->all->config.follower, path);
+    g_autoptr(GByteArray) r = g_byte_array_new();
+    jute_put_string(r, real);
+    c->asked++;
+    session_request(c->all->config.session, ZOP_GET_ACL, r, take_acl, q);
+}
+
+/* A TLS certificate is a login too. */
+static bool can_be_private(const struct transactions *t, const char *path)
+{
+    g_autofree char *user = session_user(t->config.session);
+    return (user || t->config.has_login) && t->config.is_secret && t->config.is_secret(path);
 }
 
 static void ask_acls(struct call *c)
 {
-    struct transactions *t = c->all;
     g_hash_table_remove_all(c->acls);
     c->asked = 0;
     c->denied = false;
     for (size_t i = 0; i < c->txn->n_ops; i++) {
         const struct op *op = &c->txn->ops[i];
         g_autofree char *parent = op->type == OP_CREATE ? path_parent(op->path) : NULL;
-        if (!parent || g_hash_table_contains(c->acls, parent))
-            continue;
-        g_hash_table_insert(c->acls, g_strdup(parent), NULL);
-        struct acl_question *q = g_new(struct acl_question, 1);
-        *q = (struct acl_question){c, g_strdup(parent)};
-        g_autofree char *real = follower_real_path(t->config.follower, parent);
-        g_autoptr(GByteArray) r = g_byte_array_new();
-        jute_put_string(r, real);
-        c->asked++;
-        session_request(t->config.session, ZOP_GET_ACL, r, take_acl, q);
+        if (parent)
+            ask_acl(c, parent);
+        if (parent && can_be_private(c->all, op->path))
+            ask_acl(c, c->all->config.readers_node);
     }
     c->state = c->asked > 0 ? CALL_ASKED : CALL_READY;
 }
 
-/* Of the nearest ancestor that was there before; anybody may do everything if there is none, as in Kafka without ACLs.
- */
-static void put_acl(GByteArray *out, const struct call *c, const char *path)
+/* Returns the ACL of the nearest ancestor that was there before, or NULL if there is none. */
+static const GArray *inherited_acl(const struct call *c, const char *path)
 {
     g_autofree char *parent = path_parent(path);
-    GBytes *acl = g_hash_table_lookup(c->acls, parent);
-    if (acl) {
-        gsize len;
-        const uint8_t *data = g_bytes_get_data(acl, &len);
-        g_byte_array_append(out, data, (guint)len);
-    } else if (strcmp(parent, "/") != 0) {
-        put_acl(out, c, parent);
-    } else {
-        jute_put_int(out, 1);
-        jute_put_int(out, 31);
-        jute_put_string(out, "world");
-        jute_put_string(out, "anyone");
-    }
+    const GArray *acl = g_hash_table_lookup(c->acls, parent);
+    return acl || strcmp(parent, "/") == 0 ? acl : inherited_acl(c, parent);
+}
+
+static void put_acl(GByteArray *out, const struct call *c, const char *path)
+{
+    const struct transactions *t = c->all;
+    bool is_private = can_be_private(t, path);
+    const GArray *readers = is_private ? g_hash_table_lookup(c->acls, t->config.readers_node) : NULL;
+    g_autofree char *user = session_user(t->config.session);
+    if (is_private && !(readers && acl_is_open(readers)))
+        acl_put_private(out, readers ? readers : inherited_acl(c, path), user);
+    else
+        acl_put(out, inherited_acl(c, path));
 }
 
 /* ---- sending ---- */
@@ -471,7 +477,7 @@ void transactions_add(struct transactions *t, struct txn *txn, int wait_ms)
     struct call *c = g_new0(struct call, 1);
     c->all = t;
     c->txn = txn;
-    c->acls = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, (GDestroyNotify)g_bytes_unref);
+    c->acls = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, acl_free);
     c->deadline_ms = monotonic_ms() + wait_ms;
     g_queue_push_tail(&t->calls, c);
     if (!check(c))

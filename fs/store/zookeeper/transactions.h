@@ -12,7 +12,9 @@ struct transactions_config {
     struct session *session;
     struct follower *follower;
     struct mirror *mirror;
-    bool read_only;
+    bool read_only, has_login;
+    bool (*is_secret)(const char *path); /* These two are described in zookeeper.h. */
+    const char *readers_node;
     /* `what` has become of a change at `path` whose caller could not be told in time: "unknown", and later the outcome.
      * May be NULL. */
     void (*told)(void *ctx, const char *path, const char *what);

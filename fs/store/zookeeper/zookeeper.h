@@ -16,6 +16,11 @@ struct zookeeper_config {
     const struct detour *detour; /* borrowed; may be NULL */
     const char *const *roots;    /* the names in its root that are followed, ended by NULL; NULL: all */
     const char *needed;          /* a name without which its root is not what is meant; NULL: none */
+    /* With a login, a new node that `is_secret` accepts is private, even below an open parent. Besides its creator, it
+     * admits the owners of `readers_node`, or of its parent if that node is missing. But if `readers_node` is open,
+     * those who need the secret may have no login, so the new node gets its parent's ACL. Both may be NULL together. */
+    bool (*is_secret)(const char *path);
+    const char *readers_node;
     int session_timeout_ms;
     bool read_only;
     /* What the feed is applied to: what is read is compared with it. */

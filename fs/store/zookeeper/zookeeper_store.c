@@ -372,6 +372,9 @@ static void make_parts(struct zookeeper_store *s, const struct zookeeper_config 
             .follower = s->follower,
             .mirror = s->mirror,
             .read_only = zookeeper->read_only,
+            .has_login = s->login != NULL,
+            .is_secret = zookeeper->is_secret,
+            .readers_node = zookeeper->readers_node,
             .told = zookeeper->told,
             .ctx = zookeeper->ctx,
     });
