@@ -35,6 +35,7 @@ struct reader {
     GQueue wanted; /* struct wanted */
     bool busy, plain, gently;
     guint batches; /* on their way */
+    guint most;    /* nodes in one multiRead */
     guint read;    /* nodes, since it began */
 };
 
@@ -77,6 +78,7 @@ void reader_begin(struct reader *r, bool plain, bool gently)
     r->plain = plain;
     r->gently = gently;
     r->read = 0;
+    r->most = BATCH;
 }
 
 void reader_add(struct reader *r, const char *path, enum reach reach)
@@ -176,17 +178,36 @@ static void take_names(struct reader *r, const struct wanted *w, struct jute_rea
         r->config.found(r->config.ctx, &(struct found){.path = w->path, .rc = rc, .reach = w->reach, .revoked = true});
 }
 
+/* Since 3.9.7, a server refuses a multiRead that has too many operations or too large a response. */
+static void read_in_smaller_parts(struct batch *b)
+{
+    struct reader *r = b->reader;
+    r->most = MIN(r->most, b->nodes->len / 2);
+    g_array_set_clear_func(b->nodes, NULL);
+    for (guint i = b->nodes->len; i > 0; i--)
+        g_queue_push_head(&r->wanted, g_memdup2(&g_array_index(b->nodes, struct wanted, i - 1), sizeof(struct wanted)));
+    g_array_set_size(b->nodes, 0);
+    batch_done(b, ZOK);
+}
+
 static void take_batch(void *arg, struct reply *reply)
 {
     struct batch *b = arg;
     struct reader *r = b->reader;
     int rc = reply->rc;
+    if (rc != ZOK && rc != ZCONNECTIONLOSS && b->nodes->len > 1) {
+        read_in_smaller_parts(b);
+        return;
+    }
     for (guint i = 0; rc == ZOK && i < b->nodes->len && !reply->body.bad; i++) {
         struct wanted *w = &g_array_index(b->nodes, struct wanted, i);
         w->listing ? take_names(r, w, &reply->body) : take_data(r, w, &reply->body);
     }
     if (rc != ZCONNECTIONLOSS && (rc != ZOK || reply->body.bad)) {
-        session_give_up(r->config.session, "malformed response to multiRead");
+        g_autofree char *refusal = g_strdup_printf(
+                "the server refuses to read %s (error %d); check its zookeeper.multiRead.maxResponseBytes",
+                g_array_index(b->nodes, struct wanted, 0).path, rc);
+        session_give_up(r->config.session, rc == ZOK ? "malformed response to multiRead" : refusal);
         rc = ZCONNECTIONLOSS;
     }
     batch_done(b, rc);
@@ -260,7 +281,7 @@ static struct batch *take_wanted(struct reader *r, guint max)
 
 static void send_batch(struct reader *r)
 {
-    struct batch *b = take_wanted(r, BATCH);
+    struct batch *b = take_wanted(r, r->most);
     g_autoptr(GByteArray) out = g_byte_array_new();
     for (guint i = 0; i < b->nodes->len; i++) {
         const struct wanted *w = &g_array_index(b->nodes, struct wanted, i);
