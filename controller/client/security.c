@@ -6,9 +6,8 @@
 #include "controller/client/oauth.h"
 #include "fs/base/explain.h"
 #include "fs/base/input.h"
+#include "fs/net/java_options.h"
 #include "fs/net/settings.h"
-
-#define JAAS_OPTION "-Djava.security.auth.login.config="
 
 static int refuse(char **ret_why, const char *file, const char *key, const char *value, const char *instead)
 {
@@ -63,7 +62,7 @@ static void read_extensions(struct security *s, GHashTable *settings, const stru
 static int read_credentials(
         struct security *s, const char *file, GHashTable *settings, const struct jaas *jaas, char **ret_why)
 {
-    const struct jaas_entry *entry = jaas ? jaas_credentials(jaas) : NULL;
+    const struct jaas_entry *entry = jaas ? jaas_credentials(jaas, s->mechanism) : NULL;
     const char *user = get(settings, "sasl.username", NULL), *password = get(settings, "sasl.password", NULL);
     const char *service = entry ? jaas_option(entry, "serviceName") : NULL;
     bool kerberos = strcmp(s->mechanism, "GSSAPI") == 0;
@@ -89,16 +88,12 @@ static int read_credentials(
     return explain(-EINVAL, ret_why, "%s: sasl.mechanism=%s needs %s", file, s->mechanism, needs);
 }
 
-/* Kafka's scripts split KAFKA_OPTS at blanks, without regard to quotes. Java takes the last value, which can be a URL.
- * A second = before it only excludes Java's other JAAS files. Returns NULL if there is none. */
+/* Java's option can be a URL. A second = before it only excludes Java's other JAAS files. Returns NULL if there is
+ * none. */
 static char *jaas_file_of_tools(void)
 {
-    g_auto(GStrv) words = g_strsplit_set(g_getenv("KAFKA_OPTS") ?: "", " \t\n", -1);
-    const char *name = "";
-    for (char **word = words; *word; word++)
-        if (g_str_has_prefix(*word, JAAS_OPTION))
-            name = *word + strlen(JAAS_OPTION);
-    name += *name == '=';
+    g_autofree char *option = java_property("java.security.auth.login.config");
+    g_autofree char *name = java_expand(option ? option + (*option == '=') : "");
     return *name ? g_filename_from_uri(name, NULL, NULL) ?: g_strdup(name) : NULL;
 }
 

@@ -27,6 +27,14 @@ const char *encoding_why_refused(const char *text, size_t len)
     return NULL;
 }
 
+char *encoding_from_latin1(const char *text, size_t len)
+{
+    GString *utf8 = g_string_sized_new(len);
+    for (size_t i = 0; i < len; i++)
+        g_string_append_unichar(utf8, (unsigned char)text[i]);
+    return g_string_free(utf8, FALSE);
+}
+
 char *encoding_to_latin1(const char *utf8)
 {
     if (!g_utf8_validate(utf8, -1, NULL))

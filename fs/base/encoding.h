@@ -10,6 +10,8 @@ bool encoding_has_utf16_mark(const char *text, size_t len);
 char *encoding_from_utf16(const char *text, size_t len);
 /* Returns a reason if the first bytes show that the text is not UTF-8, or else NULL. */
 const char *encoding_why_refused(const char *text, size_t len);
+/* ISO 8859-1 as UTF-8, to be freed. */
+char *encoding_from_latin1(const char *text, size_t len);
 /* UTF-8 as ISO 8859-1, to be freed. NULL if it is not valid, or has a character that ISO 8859-1 lacks. */
 char *encoding_to_latin1(const char *utf8);
 

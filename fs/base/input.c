@@ -40,13 +40,11 @@ static int append_line(GString *out, const struct text_line *line, enum input_ki
 {
     if (memchr(line->text, '\0', line->len))
         return explain(-EINVAL, ret_why, "line %zu contains a NUL byte: the file is binary, not text", line->number);
-    if (g_utf8_validate_len(line->text, line->len, NULL))
-        g_string_append_len(out, line->text, (gssize)line->len);
-    else if (kind == INPUT_PROPERTIES)
-        for (size_t i = 0; i < line->len; i++)
-            g_string_append_unichar(out, (unsigned char)line->text[i]);
-    else
+    bool is_utf8 = g_utf8_validate_len(line->text, line->len, NULL);
+    if (!is_utf8 && kind != INPUT_PROPERTIES)
         return explain(-EINVAL, ret_why, "line %zu is not UTF-8. Save the file as UTF-8", line->number);
+    g_autofree char *converted = is_utf8 ? NULL : encoding_from_latin1(line->text, line->len);
+    g_string_append_len(out, converted ?: line->text, converted ? -1 : (gssize)line->len);
     if (line->ended)
         g_string_append_c(out, '\n');
     return 1;

@@ -1,5 +1,6 @@
 #pragma once
-/* A properties file of a broker or a client, read as Kafka reads it. */
+/* A properties file of a broker or a client, read as Kafka reads it. Unlike in Kafka, it can be UTF-8 (input.h). Its
+ * credentials are UTF-8 only after a byte order mark. */
 #include <glib.h>
 
 /* Fills `ret` (properties_new()) with the trimmed values, after config providers have resolved their variables; for

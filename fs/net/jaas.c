@@ -1,9 +1,7 @@
 #include "fs/net/jaas.h"
 
 #include <string.h>
-#include <unistd.h>
-#include "fs/base/account.h"
-#include "fs/base/log.h"
+#include "fs/net/java_options.h"
 
 /* Besides these, each of ; = { } and the comma is a token. */
 enum { TOKEN_END = 0, TOKEN_TEXT = 256 };
@@ -122,33 +120,6 @@ static int next_token(struct parser *p)
 
 /* ---- entries ---- */
 
-/* Java replaces ${NAME} in a file by a system property. These are the ones that do not depend on its command line. */
-static char *expand(const char *value)
-{
-    g_autofree char *directory = strstr(value, "${") ? g_get_current_dir() : NULL;
-    if (!directory)
-        return g_strdup(value);
-    g_autofree char *home = account_home(), *user = account_name();
-    const char *const known[][3] = {{"${/}", "/"}, {"${file.separator}", "/"}, {"${user.home}", home, "HOME"},
-            {"${user.name}", user, "USER"}, {"${user.dir}", directory}};
-    GString *out = g_string_new(NULL);
-    while (*value) {
-        size_t i = 0;
-        while (i < G_N_ELEMENTS(known) && strncmp(value, known[i][0], strlen(known[i][0])) != 0)
-            i++;
-        if (i < G_N_ELEMENTS(known) && !known[i][1])
-            log_warning("%s in the JAAS file is not replaced, because uid %u is not in the user database: set %s",
-                    known[i][0], getuid(), known[i][2]);
-        if (i < G_N_ELEMENTS(known) && known[i][1]) {
-            g_string_append(out, known[i][1]);
-            value += strlen(known[i][0]);
-        } else {
-            g_string_append_c(out, *value++);
-        }
-    }
-    return g_string_free(out, FALSE);
-}
-
 static int compare_keys(const void *a, const void *b, void *unused)
 {
     return strcmp(a, b);
@@ -214,7 +185,7 @@ static void take_option(struct parser *p, const char *key)
     if (p->entry && strlen(p->word->str) < p->word->len)
         complain(p, "a value has a NUL character");
     if (p->entry)
-        g_tree_replace(p->entry->options, g_strdup(key), p->file ? expand(p->word->str) : g_strdup(p->word->str));
+        g_tree_replace(p->entry->options, g_strdup(key), p->file ? java_expand(p->word->str) : g_strdup(p->word->str));
     next_token(p);
 }
 
@@ -309,15 +280,22 @@ bool jaas_is_kerberos(const struct jaas_entry *e)
     return !has_password(e) && g_str_has_suffix(e->module, "Krb5LoginModule");
 }
 
-const struct jaas_entry *jaas_credentials(const struct jaas *j)
+/* Returns 0 for an entry without credentials, and more for a better one. */
+static int rank(const struct jaas_entry *e, const char *mechanism)
 {
-    const struct jaas_entry *kerberos = NULL;
-    for (guint i = 0; i < j->entries->len; i++) {
-        const struct jaas_entry *e = j->entries->pdata[i];
-        if (has_password(e))
-            return e;
-        if (!kerberos && jaas_is_kerberos(e))
-            kerberos = e;
-    }
-    return kerberos;
+    if (jaas_is_kerberos(e))
+        return strcmp(mechanism, "GSSAPI") == 0 ? 4 : 1;
+    const char *module = g_str_has_prefix(mechanism, "SCRAM") ? "ScramLoginModule"
+                         : strcmp(mechanism, "PLAIN") == 0    ? "PlainLoginModule"
+                                                              : "DigestLoginModule";
+    return !has_password(e) ? 0 : g_str_has_suffix(e->module, module) ? 3 : 2;
+}
+
+const struct jaas_entry *jaas_credentials(const struct jaas *j, const char *mechanism)
+{
+    const struct jaas_entry *best = NULL;
+    for (guint i = 0; i < j->entries->len; i++)
+        if (rank(j->entries->pdata[i], mechanism) > (best ? rank(best, mechanism) : 0))
+            best = j->entries->pdata[i];
+    return best;
 }

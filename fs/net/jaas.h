@@ -1,6 +1,7 @@
 #pragma once
 /*
- * JAAS configurations: a file with sections, or the value of sasl.jaas.config. Pure.
+ * JAAS configurations: a file with sections, or the value of sasl.jaas.config. Values in a file are expanded
+ * (java_options.h).
  *
  * A text that Java accepts gives the options that Java reads. Text that is not valid has a `mistake`, and its entries
  * must not be used.
@@ -32,8 +33,9 @@ struct jaas *jaas_parse(const char *text, enum jaas_form form, const char *secti
 void jaas_free(struct jaas *j); /* accepts NULL */
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(Jaas, jaas_free)
 
-/* The first entry with a user name and a password, or else for Kerberos; NULL: there is none. */
-const struct jaas_entry *jaas_credentials(const struct jaas *j);
+/* Returns the first entry that has credentials and the mechanism's login module; or else the first with a user name and
+ * a password; or else the first for Kerberos; or else NULL. */
+const struct jaas_entry *jaas_credentials(const struct jaas *j, const char *mechanism);
 bool jaas_is_kerberos(const struct jaas_entry *e);
 /* NULL: not set. */
 const char *jaas_option(const struct jaas_entry *e, const char *key);

@@ -6,6 +6,7 @@
 #include <stdatomic.h>
 #include <string.h>
 #include "fs/base/explain.h"
+#include "fs/net/java_options.h"
 
 enum { NO_SECURITY_LAYER = 1 };
 
@@ -27,8 +28,18 @@ static char *absolute(const char *name)
     return !name || strchr(name, ':') ? g_strdup(name) : g_canonicalize_filename(name, NULL);
 }
 
+/* GSSAPI makes contexts of its own, so only the environment can name their configuration. */
+static void select_configuration(void)
+{
+    g_autofree char *file = java_property("java.security.krb5.conf");
+    g_autofree char *path = file && *file ? g_canonicalize_filename(file, NULL) : NULL;
+    if (path)
+        g_setenv("KRB5_CONFIG", path, TRUE);
+}
+
 struct kerberos *kerberos_new(const struct kerberos_config *config)
 {
+    select_configuration();
     struct kerberos *k = g_new0(struct kerberos, 1);
     k->wanted = config->principal && *config->principal ? g_strdup(config->principal) : NULL;
     k->keytab = absolute(config->keytab);

@@ -3,8 +3,8 @@
  * Kerberos logins, and the client's side of SASL GSSAPI (RFC 4752) without a security layer. The SASL steps are done
  * here around MIT's GSSAPI, because the plugin of libsasl2 may be built on Heimdal.
  *
- * Each login has its own tickets, in memory. The caller's ticket cache is at most read, and the environment is not
- * changed, so ZooKeeper and the brokers can get different principals. The principal of the first login stays.
+ * Each login has its own tickets, in memory. The caller's ticket cache is at most read, so ZooKeeper and the brokers
+ * can get different principals. The principal of the first login stays.
  */
 #include <stdbool.h>
 #include "fs/tree/bytes.h"
@@ -19,6 +19,7 @@ struct kerberos_config {
 };
 
 struct kerberos;
+/* Sets $KRB5_CONFIG if $KAFKA_OPTS names a krb5.conf. */
 struct kerberos *kerberos_new(const struct kerberos_config *config);
 void kerberos_free(struct kerberos *k); /* accepts NULL */
 /* NULL until a ticket was found. Any thread. */

@@ -320,15 +320,28 @@ static int verify(int ok, X509_STORE_CTX *check)
     return 1;
 }
 
+/* Java itself disables the versions before 1.2, so listing them does not enable them. */
+static int lowest_version(const struct settings *s)
+{
+    g_autofree char *key = g_strconcat(s->prefix, "enabled.protocols", NULL);
+    const char *list = get(s, "enabled.protocols");
+    if (!list || strstr(list, "TLSv1.2"))
+        return TLS1_2_VERSION;
+    if (strstr(list, "TLSv1.3"))
+        return TLS1_3_VERSION;
+    settings_warn(NULL, key, list, "expected TLSv1.2 or TLSv1.3; kafkafs uses TLS 1.2 or later");
+    return TLS1_2_VERSION;
+}
+
 /* These would make a connection stricter than it is. */
 static void warn_of_ignored(const struct settings *s)
 {
-    static const char *const names[] = {"enabled.protocols", "cipher.suites", "crl.enable", "ocsp.enable"};
+    static const char *const names[] = {"cipher.suites", "crl.enable", "ocsp.enable"};
     for (size_t i = 0; i < G_N_ELEMENTS(names); i++) {
         g_autofree char *key = g_strconcat(s->prefix, names[i], NULL);
         const char *value = get(s, names[i]);
-        if (value && !strstr(value, "TLSv1.2") && g_ascii_strcasecmp(value, "false") != 0)
-            settings_warn(NULL, key, value, "not supported; kafkafs uses TLS 1.2 or later with OpenSSL's defaults");
+        if (value && g_ascii_strcasecmp(value, "false") != 0)
+            settings_warn(NULL, key, value, "not supported; kafkafs uses OpenSSL's defaults");
     }
 }
 
@@ -345,7 +358,7 @@ int tls_new(GHashTable *table, const char *prefix, struct tls **ret, char **ret_
     t->prefix = g_strdup(prefix);
     SSL_CTX_set_app_data(t->ctx, t);
     t->any_host = accepts_any_host(&settings);
-    SSL_CTX_set_min_proto_version(t->ctx, TLS1_2_VERSION);
+    SSL_CTX_set_min_proto_version(t->ctx, lowest_version(&settings));
     SSL_CTX_set_mode(t->ctx, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
     SSL_CTX_set_verify(t->ctx, verifies ? SSL_VERIFY_PEER : SSL_VERIFY_NONE, verify);
     SSL_CTX_set_client_cert_cb(t->ctx, no_client_certificate);

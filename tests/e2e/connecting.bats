@@ -50,13 +50,25 @@ says() {
     local tls=security.protocol=SSL line
     C=kafka://$(cat "$H/.state/bootstrap")
     for line in enable.ssl.certificate.verification={0,f,FALSE,1,t,True} ssl.endpoint.identification.algorithm={,none,HTTPS} \
-        ssl.enabled.protocols=TLSv1.2,TLSv1.3 request.timeout.ms=9999999999; do
+        ssl.enabled.protocols={TLSv1.2\,,}TLSv1.3 request.timeout.ms=9999999999; do
         is "$(says $tls "$line")" ""
     done
     for line in enable.ssl.certificate.verification={no,off,} ssl.endpoint.identification.algorithm={false,'""'} \
-        ssl.enabled.protocols=TLSv1.3 ssl.cipher.suites=TLS_AES_256_GCM_SHA384 request.timeout.ms=30s; do
+        ssl.enabled.protocols=TLSv1.1 ssl.cipher.suites=TLS_AES_256_GCM_SHA384 request.timeout.ms=30s; do
         [[ $(says $tls "$line") == "kafkafs: "*"$line: "* ]]
     done
     [[ $(says security.protocol=SASL_PLAINTEXT sasl.mechanism=SCRAM-SHA-256 \
         'sasl.jaas.config=M required username=a password=b tokenauth=yes;') == *"tokenauth=yes: expected true or false"* ]]
+}
+
+@test "a key's password is ISO 8859-1 by Java's names, and UTF-8 by librdkafka's" {
+    local key=(security.protocol=SSL ssl.key.password=schlüssel)
+    C=kafka://$(cat "$H/.state/bootstrap")
+    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -subj /CN=anna -passout pass:schlüssel \
+        -keyout "$W/key" -out "$W/certificate"
+    openssl pkey -in "$W/key" -passin pass:schlüssel -aes256 -passout pass:schlÃ¼ssel | cat - "$W/certificate" >"$W/java"
+    cat "$W/key" "$W/certificate" >"$W/other"
+    is "$(says "${key[@]}" "ssl.key.location=$W/key" "ssl.certificate.location=$W/certificate")" ""
+    is "$(says "${key[@]}" "ssl.keystore.location=$W/java")" ""
+    [[ $(says "${key[@]}" "ssl.keystore.location=$W/other") == *"ssl.key.password is wrong"* ]]
 }

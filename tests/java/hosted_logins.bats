@@ -29,6 +29,20 @@ teardown() {
     is "$(sed -n 's/^outcome //p' <<<"$said")" "$(printf '[orders]\nSaslAuthenticationException\n%.0s' 1 2 3)"
 }
 
+@test "a password in a broker's file has the characters that the Java client reads from the same bytes" {
+    local said result=0
+    sed -i 's/plain-secret/pässwort/' "$C"/*.properties
+    start_kafkafs
+    topic orders '{"0":[1,2]}'
+    client_file PLAIN app pässwort >"$W/same.login"
+    client_file PLAIN app 'p\u00e4sswort' >"$W/escaped.login"
+    said=$("$JVM" run "$BATS_TEST_DIRNAME/LogIn.java" "127.0.0.1:$(port_of SASL_PLAINTEXT)" "$W"/{same,escaped}.login) || result=$?
+    [ "$result" != 77 ] || skip "${said#skipped: }"
+    is "$(sed -n 's/^outcome //p' <<<"$said")" $'[orders]\nSaslAuthenticationException'
+    "$KAFKAFS" --command-config="$W/same.login" --cat "kafka://127.0.0.1:$(port_of SASL_PLAINTEXT)" .state/source
+    refused 'rejected the login' "$KAFKAFS" --command-config="$W/escaped.login" --dump "kafka://127.0.0.1:$(port_of SASL_PLAINTEXT)"
+}
+
 # bats test_tags=slow
 @test "Kafka 3.9 gives the outcomes of lib/sasl_outcomes.txt" {
     local plain sasl user

@@ -51,7 +51,7 @@ reads_secret() {
     C=zk://$Z
     secret_of "sasl:anna:r"
     echo 'Client { org.apache.zookeeper.server.auth.DigestLoginModule required username="anna" password="wrong"; };' >"$W/jaas"
-    refused "authentication failed; check the credentials in --zk-auth-file" "$KAFKAFS" --zk-auth-file="$W/jaas" "$C" "$M"
+    refused "authentication failed; check the credentials in --zk-auth-file; a server in FIPS mode" "$KAFKAFS" --zk-auth-file="$W/jaas" "$C" "$M"
     sed -i s/wrong/right/ "$W/jaas"
     reads_secret --zk-auth-file="$W/jaas"
     stop_kafkafs

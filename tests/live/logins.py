@@ -108,6 +108,7 @@ class Site:
                  f'ssl.truststore.location={self.dir}/ca.jks', 'listener.name.ssl.ssl.client.auth=required',
                  'sasl.kerberos.service.name=kafka', 'delegation.token.secret.key=secret',
                  Kraft.AUTHORIZER, 'allow.everyone.if.no.acl.found=true', 'super.users=User:ANONYMOUS',
+                 'listener.name.expiring.ssl.enabled.protocols=TLSv1.2',
                  'listener.name.expiring.scram-sha-256.connections.max.reauth.ms=1000',
                  'listener.name.expiring.oauthbearer.connections.max.reauth.ms=3600000']
         for listener, mechanisms in (('sasl_ssl', entries), ('sasl_plaintext', ['PLAIN', 'SCRAM-SHA-256']),

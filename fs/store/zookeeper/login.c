@@ -48,7 +48,7 @@ static int read_lines(struct login *l, const char *file, const char *text, char 
 
 static int read_jaas(struct login *l, const char *file, const struct jaas *jaas, char **ret_why)
 {
-    const struct jaas_entry *entry = jaas_credentials(jaas);
+    const struct jaas_entry *entry = jaas_credentials(jaas, "DIGEST-MD5");
     if (jaas->mistake)
         return explain(-EINVAL, ret_why, "%s: %s", file, jaas->mistake);
     if (!entry)
@@ -99,4 +99,11 @@ bool login_scheme(const struct login *l, guint i, const char **ret_scheme, const
 const struct sasl_login *login_sasl(const struct login *l)
 {
     return l ? l->sasl : NULL;
+}
+
+char *login_why_refused(const struct login *l, const char *detail)
+{
+    bool digest = strcmp(sasl_login_mechanism(l->sasl), "DIGEST-MD5") == 0;
+    return g_strdup_printf(LOGIN_REFUSED "%s%s%s", detail ? ": " : "", detail ? detail : "",
+            digest ? "; a server in FIPS mode refuses DIGEST-MD5, so also check its zookeeper.fips-mode" : "");
 }

@@ -8,6 +8,8 @@
 #include <stdbool.h>
 #include "fs/net/sasl.h"
 
+#define LOGIN_REFUSED "authentication failed; check the credentials in --zk-auth-file"
+
 struct login;
 
 /* 0, or -errno with one line. */
@@ -17,3 +19,5 @@ void login_free(struct login *l);
 bool login_scheme(const struct login *l, guint i, const char **ret_scheme, const char **ret_credentials);
 /* NULL: none. */
 const struct sasl_login *login_sasl(const struct login *l);
+/* Returns the reason for a failed SASL login, to be freed. `detail` may be NULL. */
+char *login_why_refused(const struct login *l, const char *detail);

@@ -20,8 +20,6 @@
 /* A server in read-only mode is left after so many timeouts, to see whether another has a quorum by now. */
 #define STALE_TIMEOUTS 5
 
-#define LOGIN_REFUSED "authentication failed; check the credentials in --zk-auth-file"
-
 /* Xids that are no request's. */
 enum { XID_EVENT = -1, XID_PING = -2, XID_AUTH = -4 };
 
@@ -216,7 +214,7 @@ static void sasl_answered(void *arg, struct reply *reply)
     int rc = reply->rc == ZOK ? sasl_talk_next(s->talk, token, &next, &why) : -EACCES;
     bytes_unref(token);
     if (rc < 0) {
-        g_autofree char *line = g_strdup_printf(LOGIN_REFUSED "%s%s", why ? ": " : "", why ? why : "");
+        g_autofree char *line = login_why_refused(s->config.login, why);
         session_give_up(s, line);
     } else if (next) {
         g_autoptr(GByteArray) r = g_byte_array_new();

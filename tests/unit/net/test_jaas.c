@@ -12,7 +12,7 @@
 static char *credentials(const char *text, enum jaas_form form)
 {
     g_autoptr(Jaas) j = jaas_parse(text, form, "Client");
-    const struct jaas_entry *e = jaas_credentials(j);
+    const struct jaas_entry *e = jaas_credentials(j, "PLAIN");
     if (j->mistake || !e)
         return g_strdup(j->mistake ? j->mistake : "none");
     return jaas_is_kerberos(e) ? g_strdup(jaas_option(e, "keyTab"))
@@ -76,6 +76,22 @@ static void files(void **state)
             {"Client { M required username=a password=\"b; };", "line 1: a closing quote is missing"},
     };
     expect(cases, G_N_ELEMENTS(cases), JAAS_FILE);
+}
+
+static void mechanism_selects_module(void **state)
+{
+    static const char *const modules[][2] = {{"PLAIN", "a.PlainLoginModule"}, {"SCRAM-SHA-512", "a.ScramLoginModule"},
+            {"DIGEST-MD5", "a.DigestLoginModule"}, {"GSSAPI", "a.Krb5LoginModule"}};
+    const size_t n = G_N_ELEMENTS(modules);
+    for (size_t first = 0; first < n; first++) {
+        g_autoptr(GString) text = g_string_new("a.PlainLoginModule required user_a=b;");
+        for (size_t i = first; i < first + n; i++)
+            g_string_append_printf(text, "%s required wanted=%s %s;", modules[i % n][1], modules[i % n][0],
+                    strcmp(modules[i % n][0], "GSSAPI") == 0 ? "" : "username=a password=b");
+        g_autoptr(Jaas) j = jaas_parse(text->str, JAAS_PROPERTY, NULL);
+        for (size_t i = 0; i < n; i++)
+            assert_string_equal(jaas_option(jaas_credentials(j, modules[i][0]), "wanted"), modules[i][0]);
+    }
 }
 
 static void digest_lines_are_no_jaas(void **state)
@@ -143,7 +159,8 @@ static void as_java_reads(void **state)
 int main(int argc, char **argv)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(properties), cmocka_unit_test(files),
-            cmocka_unit_test(digest_lines_are_no_jaas), cmocka_unit_test(any_quoted_password_comes_back)};
+            cmocka_unit_test(mechanism_selects_module), cmocka_unit_test(digest_lines_are_no_jaas),
+            cmocka_unit_test(any_quoted_password_comes_back)};
     const struct CMUnitTest comparison[] = {cmocka_unit_test_prestate(as_java_reads, argv[1])};
     return argc > 1 ? cmocka_run_group_tests(comparison, NULL, NULL) : cmocka_run_group_tests(tests, NULL, NULL);
 }
