@@ -167,6 +167,13 @@ static void plan_clean_write(const struct actions *a, const struct request *r, s
         plan_refuse_with(ret, err, why);
         return;
     }
+    const cJSON *list = row->flags & PATH_REQUEST ? cJSON_GetObjectItemCaseSensitive(doc, "partitions") : NULL;
+    if (cJSON_IsArray(list) && !list->child) { /* This is the plan or the election of a balanced cluster. */
+        ret->type = PLAN_NOTHING;
+        if (strcmp(r->path, REASSIGN_PARTITIONS) != 0 && strcmp(r->path, PREFERRED_ELECTION) != 0)
+            plan_refuse(ret, EINVAL, "partitions: the list is empty");
+        return;
+    }
     if (row->operations.write && row->operations.write(a, r, doc, stored, ret))
         return;
     if (r->type == REQ_CREATE && path_is_sequential_prefix(row, r->path))

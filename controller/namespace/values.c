@@ -292,8 +292,6 @@ static bool check_entries(const cJSON *doc, bool with_replicas, char **ret_why)
             return false;
         i++;
     }
-    if (i == 0)
-        return bad_value(ret_why, "partitions: the list is empty");
     return true;
 }
 

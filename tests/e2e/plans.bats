@@ -37,6 +37,31 @@ host() {
     is "$(cat "$M/.state/errors")" ''
 }
 
+@test "an empty plan or election succeeds on each source, and leaves a running move alone" {
+    start_kafkafs -o guard
+    topic t '{"0":[1]}'
+    local root file zxid
+    echo '{"version":1,"partitions":[]}' >"$W/empty"
+    mkdir "$W/live"
+    "$KAFKAFS" -o write "kafka://$(<"$M/.state/bootstrap")" "$W/live" 3>&- 4>&-
+    echo paused >"$M/.state/brokers/2/replication"
+    for _ in idle moving; do
+        zxid=$(<"$M/.state/settled")
+        for root in "$M" "$W/live"; do
+            for file in "$root"/admin/{reassign_partitions,preferred_replica_election}; do
+                cat "$W/empty" >"$file"
+                cp "$W/empty" "$file"
+            done
+            [ ! -e "$root/admin/preferred_replica_election" ]
+            is "$(<"$root/.state/lost_writes")" ''
+        done
+        is "$(<"$M/.state/settled")" "$zxid" 'the last zxid'
+        echo '{"partitions":[{"topic":"t","partition":0,"replicas":[2]}]}' >"$M/admin/reassign_partitions"
+    done
+    refused "$EINVAL" cp "$W/empty" "$M/isr_change_notification/isr_change_"
+    reason 'the list is empty'
+}
+
 @test "a new replication factor keeps the leaders, and drops what is out of sync" {
     start_kafkafs
     topic t '{"0":[1],"1":[2],"2":[3]}'

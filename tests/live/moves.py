@@ -110,8 +110,10 @@ def rm_cancels_and_a_later_plan_works(c):
 @story_on('broker9')
 def an_empty_write_cancels_nothing(c):
     hold(c, 'emptied')
-    for command in ':', 'echo', '''echo '{"version":1,"partitions":[]}' ''':
+    for command in ':', 'echo':
         c.changes_nothing(f'{command} > {PLAN}')
+    for file in PLAN, 'admin/preferred_replica_election':
+        equal(c.changes_nothing(f'''echo '{{"version":1,"partitions":[]}}' > {file}''')[0], 0)
     moving(c, emptied=[9])
     cancel(c, 'emptied')
 

@@ -411,10 +411,6 @@ static void note_partial_cancel(struct cancellation *c, const struct record *rec
 
 void admin_reassign(const struct admin *a, const GArray *entries, struct plan *ret)
 {
-    if (entries && entries->len == 0) {
-        ret->type = PLAN_NOTHING;
-        return;
-    }
     AUTO_BATCH b = {.kind = entries ? BATCH_PLAN : BATCH_CANCEL,
             .entries = entries ? g_array_ref((GArray *)entries) : reassignment_list_new(),
             .write = a->mover ? mover_begin_write(a->mover, ret) : NULL};

@@ -170,7 +170,6 @@ static void test_bad_values(void **state)
             {STATE, "{\"leader\":1,\"leader_epoch\":-1,\"controller_epoch\":1,\"isr\":[1]}", "leader_epoch: -1 is not"},
             {REASSIGN, "{\"version\":1}", "partitions is missing"},
             {REASSIGN, "{\"partitions\":{\"t1\":[2]}}", "is not a list"},
-            {REASSIGN, "{\"partitions\":[]}", "the list is empty"},
             {REASSIGN, "{\"partitions\":[{\"topic\":\"t1\"}]}", "partitions[0].partition is missing"},
             {REASSIGN, "{\"partitions\":[{\"topic\":\"t1\",\"partition\":0}]}", "partitions[0].replicas is missing"},
             {REASSIGN, "{\"partitions\":[{\"topic\":\"a b\",\"partition\":0,\"replicas\":[1]}]}", "topic: \"a b\""},
