@@ -500,37 +500,6 @@ static void test_too_large(void **state)
     assert_int_equal(fixture_run(&f, txn), ZTOOLARGE);
 }
 
-static void create_subtrees(const char *top)
-{
-    create(top, NULL);
-    for (int i = 0; i < 700; i++) {
-        g_autofree char *path = g_strdup_printf("%s/%d", top, i), *leaf = g_strconcat(path, "/leaf", NULL);
-        create(path, path);
-        create(leaf, leaf);
-    }
-}
-
-static void test_refused_reads_are_split(void **state)
-{
-    ensemble_limit_reads(e, 6000);
-    create_subtrees("/loaded");
-    must_open(&(struct zookeeper_config){0});
-    same_trees();
-    create_subtrees("/followed");
-    assert_int_equal(sync_store(), ZOK);
-    same_trees();
-}
-
-static void test_refused_node_is_named(void **state)
-{
-    g_autofree char *large = g_strnfill(7000, 'x');
-    ensemble_limit_reads(e, 6000);
-    create("/a", "1");
-    create("/large", large);
-    create("/z", "1");
-    must_fail(&(struct zookeeper_config){0}, EHOSTUNREACH, "refuses to read /large");
-}
-
 /* A new node must not be more open than its parent. */
 static void test_hidden_acl(void **state)
 {
@@ -604,8 +573,6 @@ int main(void)
             TEST(test_random),
             TEST(test_never_sent),
             TEST(test_too_large),
-            TEST(test_refused_reads_are_split),
-            TEST(test_refused_node_is_named),
             TEST(test_hidden_acl),
             TEST(test_wrong_addresses),
             TEST(test_no_zookeeper),

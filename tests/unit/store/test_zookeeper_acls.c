@@ -209,6 +209,40 @@ static void test_unreadable_root(void **state)
     assert_non_null(strstr(why, "an ACL denies read access"));
 }
 
+static void has_the_whole_tree(void)
+{
+    struct fixture theirs = {.mirror = ensemble_mirror(e)};
+    g_autofree char *got = fixture_tree(&f, true), *want = fixture_tree(&theirs, true);
+    assert_string_equal(got, want);
+}
+
+static void test_refused_load_is_split(void **state)
+{
+    ensemble_limit_reads(e, 6000);
+    create_many(700);
+    must_open(NO_AUDIT_MS);
+    has_the_whole_tree();
+}
+
+static void test_refused_round_is_split(void **state)
+{
+    ensemble_limit_reads(e, 6000);
+    must_open(NO_AUDIT_MS);
+    create_many(700);
+    refresh();
+    has_the_whole_tree();
+}
+
+/* The names of its children exceed the limit. */
+static void test_refused_node_is_named(void **state)
+{
+    g_autofree char *why = NULL;
+    ensemble_limit_reads(e, 1000);
+    create_many(700);
+    assert_int_equal(open_store(NO_AUDIT_MS, &why), -EHOSTUNREACH);
+    assert_non_null(strstr(why, "refuses to read /many "));
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 #define TEST_OLD(name) {#name " on 3.5", name, setup, teardown, GUINT_TO_POINTER(ENSEMBLE_OLD)}
 
@@ -225,6 +259,9 @@ int main(void)
             TEST(test_denied_between_data_and_children),
             TEST(test_denied_during_load),
             TEST(test_unreadable_root),
+            TEST(test_refused_load_is_split),
+            TEST(test_refused_round_is_split),
+            TEST(test_refused_node_is_named),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
