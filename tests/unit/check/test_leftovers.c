@@ -187,6 +187,19 @@ static void test_only_kafka_3_7_is_sure_to_keep_a_leftover(void **state)
     }
 }
 
+/* Only a restart empties a cache, and that of the controller's broker causes an election. */
+static void test_what_blocks_an_election_blocks_a_restart(void **state)
+{
+    static const char *const trees[] = {"", "/brokers/ids\n/brokers/ids/x data=1\n"};
+    for (int blocks = 0; blocks < 2; blocks++) {
+        g_autoptr(Survey) survey = survey_of("", ID);
+        g_autofree char *text = report(trees[blocks], survey, false);
+        const char *restart = strstr(text, "# start broker 2"), *block = strstr(text, "this needs a person: repair");
+        if (!restart || strstr(text, "rm -f controller") || (block && block < restart) != blocks)
+            fail_msg("%s", text);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -198,6 +211,7 @@ int main(void)
             cmocka_unit_test(test_admin_requests_must_show_that_the_topic_is_gone),
             cmocka_unit_test(test_unproven_topics_are_grouped_by_reason),
             cmocka_unit_test(test_only_kafka_3_7_is_sure_to_keep_a_leftover),
+            cmocka_unit_test(test_what_blocks_an_election_blocks_a_restart),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

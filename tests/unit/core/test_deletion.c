@@ -213,6 +213,16 @@ static void the_states_are_written_with_the_mark_and_never_without_it(void **sta
     expect_state(w, "b", 0, "leader 1 epoch 0 isr 1,2");
 }
 
+static void the_mark_does_not_overwrite_a_later_controllers_state(void **state)
+{
+    g_autoptr(world) w = world_with("a", "{\"0\":[1,2],\"1\":[1,2]}");
+    world_set(w, STATE_OF_A0, "{\"controller_epoch\":9,\"leader\":2,\"version\":1,\"leader_epoch\":7,\"isr\":[2,1]}");
+    world_mark(w, "a");
+    expect_state(w, "a", 0, "leader 2 epoch 7 isr 2,1");
+    expect_state(w, "a", 1, "leader -1 epoch 2 isr 2");
+    expect_said(w->error_log, "controller_epoch 9 is above");
+}
+
 /* The mark is taken back, and the topic made, at the moment in which a new controller removes what has the name. */
 static void take_back_and_make(struct world *w, struct txn **txns, size_t n)
 {
@@ -476,6 +486,7 @@ int main(void)
             cmocka_unit_test(partitions_added_to_a_deleted_topic),
             cmocka_unit_test(mark_taken_back),
             cmocka_unit_test(the_states_are_written_with_the_mark_and_never_without_it),
+            cmocka_unit_test(the_mark_does_not_overwrite_a_later_controllers_state),
             cmocka_unit_test(a_mark_without_a_topic_taken_back),
             cmocka_unit_test(kafka_9946),
             cmocka_unit_test(kafka_6753),
