@@ -5,8 +5,18 @@
 #include "controller/kafka/znodes.h"
 #include "fs/base/text.h"
 
+gen_t call_hold(const struct call *call)
+{
+    if (call->released_in == 0)
+        return settle_hold_now(call->server->config.settle);
+    settle_hold(call->server->config.settle, call->released_in);
+    return call->released_in;
+}
+
 void call_free(struct call *call)
 {
+    if (call->released_in != 0)
+        settle_release(call->server->config.settle, settle_background(call->released_in));
     g_clear_pointer(&call->fault, fault_line_unref);
     if (call->access.denials)
         g_string_free(call->access.denials, TRUE);

@@ -21,6 +21,7 @@ struct call {
     const void *request;
     struct subjects subjects;
     FaultLine *fault;       /* The line of `.state/faults` that the request has met, or NULL. */
+    gen_t released_in;      /* held as background work since a change of the faults has released the call, or 0 */
     enum kafka_error error; /* It fails the whole request, which then changes nothing (gate.h). */
     struct {
         bool has_authorizer, allows_everyone; /* The broker's settings. */
@@ -48,6 +49,8 @@ struct call {
 /* Reads the header; its key is -1 if there is none. The body stays in `in`. */
 struct call *call_new(struct server *s, struct connection *c, struct wire_reader *in);
 void call_free(struct call *call);
+/* Holds and returns the generation for work that the call causes. */
+gen_t call_hold(const struct call *call);
 /* Sends the response, and frees the call. */
 void call_answer(struct call *call);
 /* One of the `pending` parts is done. The last one answers. */

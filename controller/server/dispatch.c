@@ -84,6 +84,15 @@ void call_part_done(struct call *call)
         call_answer(call);
 }
 
+/* `.state/settled` waits for the call from now on. The change of the faults still holds its own generation. */
+static void release(struct call *call)
+{
+    struct settle *settle = call->server->config.settle;
+    call->released_in = settle_hold_oldest(settle);
+    settle_hold(settle, settle_background(call->released_in));
+    settle_release(settle, call->released_in);
+}
+
 int dispatch_tick(struct server *s)
 {
     int64_t next = -1;
@@ -95,6 +104,8 @@ int dispatch_tick(struct server *s)
         int64_t left = call->deadline_ms - monotonic_ms();
         if (is_lost || (is_held ? !faults_have(s->config.faults, call->fault) : left <= 0)) {
             g_ptr_array_remove_index(s->stalled, i);
+            if (is_held)
+                release(call);
             (is_lost ? call_drop : call->then)(call);
             return 0; /* That may have changed the list, or have ended the last connection of a server that stops. */
         }

@@ -232,7 +232,7 @@ static void elect_unclean(struct call *call)
     }
     struct unclean_election *e = arena_alloc(call->memory, sizeof *e);
     GHashTable *names = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    *e = (struct unclean_election){call, settle_hold_now(s->config.settle)};
+    *e = (struct unclean_election){call, call_hold(call)};
     each_elected(call, add_name, names);
     s->controller.elect_unclean(s->controller.ctx, names, e->gen, post_tried, e);
 }

@@ -146,7 +146,7 @@ static void move_all(struct call *call, const struct running_broker *b)
     const struct AlterReplicaLogDirsRequest *q = call->request;
     struct settle *settle = call->server->config.settle;
     g_autoptr(GHashTable) places = g_hash_table_new(g_str_hash, g_str_equal);
-    gen_t gen = settle_hold_now(settle);
+    gen_t gen = call_hold(call);
     for (int32_t i = 0; b && i < q->Dirs.n; i++)
         for (int32_t k = 0; k < q->Dirs.items[i].Topics.n; k++) {
             const asked_topic *asked = &q->Dirs.items[i].Topics.items[k];

@@ -70,6 +70,6 @@ static void submit(struct operation *o, bool validate_only)
 void operation_run(struct call *call, void *about, operation_plan *plan, bool validate_only, operation_done *done)
 {
     struct operation *o = g_new(struct operation, 1);
-    *o = (struct operation){call, about, plan, done, .gen = settle_hold_now(call->server->config.settle)};
+    *o = (struct operation){call, about, plan, done, .gen = call_hold(call)};
     submit(o, validate_only);
 }

@@ -41,11 +41,25 @@ static void updated(void *ctx)
         network_post(s->network, look, s);
 }
 
-/* The network thread ticks after each post, which lets the calls go on whose line has been removed. */
+struct fault_change {
+    struct server *server;
+    gen_t gen; /* held */
+};
+
+/* Lets the calls go on whose line has been removed. */
+static void release_calls(void *fault_change)
+{
+    g_autofree struct fault_change *change = fault_change;
+    while (dispatch_tick(change->server) == 0)
+        continue;
+    settle_release(change->server->config.settle, change->gen);
+}
+
 static void faults_changed(void *ctx, gen_t gen)
 {
     struct server *s = ctx;
-    network_post(s->network, look, s);
+    settle_hold(s->config.settle, gen);
+    network_post(s->network, release_calls, g_memdup2(&(struct fault_change){s, gen}, sizeof(struct fault_change)));
 }
 
 struct clients_port server_port(struct server *s)

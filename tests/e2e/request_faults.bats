@@ -100,11 +100,27 @@ for broker, name in (1, "DeleteTopics"), (2, "AlterClientQuotas"):
     kill_broker 2
     start_broker 2
     echo none >"$M/.state/faults"
-    until_says 1 grep -c ' 1 - User:ANONYMOUS DeleteTopics ok topic=a fault' "$M/.state/requests"
-    grep ' 2 - User:ANONYMOUS AlterClientQuotas dropped user=u fault' "$M/.state/requests"
     settle
+    grep ' 1 - User:ANONYMOUS DeleteTopics ok topic=a fault' "$M/.state/requests"
+    grep ' 2 - User:ANONYMOUS AlterClientQuotas dropped user=u fault' "$M/.state/requests"
     gone a
     is "$(ls "$M/config/users")" ''
+}
+
+@test "settled waits for a request that a change of the faults has released" {
+    wire '
+for i in range(10):
+    FAULTS.write_text("CreateTopics hold\n")
+    b = connect()
+    b.exchange = lambda data: b.socket.sendall(struct.pack(">i", len(data)) + data) or b.read(1)
+    b.socket.settimeout(.001)
+    with contextlib.suppress(TimeoutError):
+        b.ask("CreateTopics", 2, Topics=[dict(Name=f"t{i}", NumPartitions=1, ReplicationFactor=3)], timeoutMs=20000)
+    until_hit()
+    FAULTS.write_text("none\n")
+    (M / ".state/settled").read_text()
+    assert f" CreateTopics ok topic=t{i} fault" in (M / ".state/requests").read_text(), i
+    assert all((M / f".state/brokers/{id}/metadata/t{i}/0").exists() for id in (1, 2, 3)), i'
 }
 
 # bats test_tags=slow
