@@ -347,8 +347,9 @@ void app_stop(struct app *a)
     mount_stop(a->mount);
 }
 
-/* Starts the cluster on a thread, and waits until the mount is gone. Returns 0, or -errno if a thread cannot start. */
-static int serve_and_start(struct app *a)
+/* Starts the cluster on a thread, and waits until the mount is gone. Returns 0, or -errno. `*why` is set unless
+ * a thread could not start. */
+static int serve_and_start(struct app *a, char **why)
 {
     int rc = -pthread_create(&a->starter, NULL, start_cluster, a);
     if (rc < 0) {
@@ -362,18 +363,22 @@ static int serve_and_start(struct app *a)
         pthread_cond_wait(&a->changed, &a->lock);
     bool started = a->started;
     pthread_mutex_unlock(&a->lock);
+    if (started && (rc = cluster_check_start(a->cluster, why)) < 0) {
+        started = false;
+        mount_stop(a->mount);
+    }
     if (started && a->mountpoint)
         log_notice("%s is mounted at %s", a->source.name, a->mountpoint);
     if (started)
         a->ready(a);
-    while (a->each_second && poll(&(struct pollfd){.fd = a->end_event, .events = POLLIN}, 1, 1000) <= 0)
+    while (rc == 0 && a->each_second && poll(&(struct pollfd){.fd = a->end_event, .events = POLLIN}, 1, 1000) <= 0)
         a->each_second(a);
     pthread_join(a->server, NULL);
     if (a->before_stop)
         a->before_stop(a);
     cluster_stop(a->cluster);
     pthread_join(a->starter, NULL);
-    return a->begun;
+    return rc < 0 ? rc : a->begun;
 }
 
 int app_serve(struct app *a, char **why)
@@ -383,11 +388,11 @@ int app_serve(struct app *a, char **why)
     a->end_event = eventfd(0, EFD_CLOEXEC);
     int rc = a->end_event < 0 ? -errno : -pthread_create(&a->server, NULL, serve_mount, a);
     if (rc == 0)
-        rc = serve_and_start(a);
+        rc = serve_and_start(a, why);
     if (a->end_event >= 0)
         close(a->end_event);
     if (rc < 0)
-        return explain(rc, why, "cannot start a thread: %s", strerror(-rc));
+        return *why ? rc : explain(rc, why, "cannot start a thread: %s", strerror(-rc));
     if (a->mountpoint)
         log_notice("%s was unmounted from %s", a->source.name, a->mountpoint);
     if (a->unmounted)

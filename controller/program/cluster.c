@@ -1,4 +1,5 @@
 #include "controller/program/cluster.h"
+#include <errno.h>
 #include <pthread.h>
 #include "controller/check/check.h"
 #include "controller/admin/live_brokers.h"
@@ -10,6 +11,7 @@
 #include "controller/namespace/policy.h"
 #include "controller/program/no_brokers.h"
 #include "controller/server/server.h"
+#include "fs/base/explain.h"
 
 struct cluster {
     struct dialect dialect;
@@ -22,6 +24,9 @@ struct cluster {
     struct engine *engine; /* NULL, like `server` and `faults`, unless brokers are hosted */
     struct server *server;
     struct faults *faults;
+    bool needs_all_brokers;
+    void (*warn)(const char *text); /* may be NULL */
+    gen_t start_gen; /* held from the beginning, because the mount serves requests before the brokers start */
     struct live_brokers remote_brokers;
     pthread_mutex_t lock; /* protects the two flags below; held while threads are started */
     pthread_cond_t changed;
@@ -39,6 +44,9 @@ static const char *refuse_clients(const struct cluster_config *config)
 
 static void host_brokers(struct cluster *c, const struct cluster_config *config, struct known_brokers *known)
 {
+    c->needs_all_brokers = config->brokers > 0;
+    c->warn = config->warn;
+    c->start_gen = settle_hold_now(c->settle);
     c->server = server_new(&(struct server_config){
             .store = config->store,
             .mirror = config->mirror,
@@ -195,28 +203,27 @@ void cluster_feed(struct cluster *c, const struct commit *commit)
 static void on_settled(void *arg)
 {
     struct cluster *c = arg;
+    kafka_policy_ready(c->policy);
     pthread_mutex_lock(&c->lock);
     c->settled = true;
     pthread_cond_broadcast(&c->changed);
     pthread_mutex_unlock(&c->lock);
 }
 
-/* True: the start is done; false: cluster_stop() was called meanwhile. */
-static bool wait_settled(struct cluster *c, struct settle_waiter *waiter)
+/* Returns when the start is done, or cluster_stop() was called. */
+static void wait_settled(struct cluster *c, struct settle_waiter *waiter)
 {
     pthread_mutex_lock(&c->lock);
     while (!c->settled && !c->stopping)
         pthread_cond_wait(&c->changed, &c->lock);
-    bool settled = c->settled;
     pthread_mutex_unlock(&c->lock);
     if (settle_cancel(c->settle, waiter))
-        return settled;
+        return;
     /* on_settled() is being called, and needs the cluster until it returns. */
     pthread_mutex_lock(&c->lock);
     while (!c->settled)
         pthread_cond_wait(&c->changed, &c->lock);
     pthread_mutex_unlock(&c->lock);
-    return true;
 }
 
 static int start_threads(struct cluster *c)
@@ -232,12 +239,7 @@ static int start_threads(struct cluster *c)
     rc = server_start(c->server, kafka_policy_admin(c->policy), &brokers, &controller);
     if (rc == 0)
         rc = controller_thread_start(c->controller);
-    if (rc < 0)
-        return rc;
-    gen_t gen = settle_hold_now(c->settle);
-    rc = engine_start(c->engine, gen);
-    settle_release(c->settle, gen);
-    return rc;
+    return rc < 0 ? rc : engine_start(c->engine, c->start_gen);
 }
 
 int cluster_start(struct cluster *c)
@@ -246,11 +248,33 @@ int cluster_start(struct cluster *c)
     bool stopping = c->stopping;
     int rc = stopping ? 0 : start_threads(c);
     pthread_mutex_unlock(&c->lock);
-    if (rc < 0 || stopping)
-        return rc;
-    struct settle_waiter *waiter = settle_wait(c->settle, settle_begin(c->settle), on_settled, c);
-    if (wait_settled(c, waiter))
-        kafka_policy_ready(c->policy);
+    if (c->engine)
+        settle_release(c->settle, c->start_gen);
+    if (rc == 0 && !stopping)
+        wait_settled(c, settle_wait(c->settle, settle_begin(c->settle), on_settled, c));
+    return rc;
+}
+
+static void add_failure(void *lines, const struct hosted_view *b)
+{
+    if (b->failure)
+        g_ptr_array_add(lines, g_strdup_printf("broker %d did not start: %s", b->id, b->failure));
+}
+
+int cluster_check_start(struct cluster *c, char **ret_why)
+{
+    g_autoptr(GPtrArray) lines = g_ptr_array_new_with_free_func(g_free);
+    if (!c->engine)
+        return 0;
+    c->brokers.inspect(c->brokers.ctx, -1, add_failure, lines);
+    g_autofree char *unused_file = c->brokers.unused_file(c->brokers.ctx);
+    if (unused_file)
+        g_ptr_array_add(lines, g_strconcat("a broker did not start: ", unused_file, NULL));
+    for (guint i = 0; c->warn && i + c->needs_all_brokers < lines->len; i++)
+        c->warn(lines->pdata[i]);
+    if (c->needs_all_brokers && lines->len > 0)
+        return explain(-EIO, ret_why, "%s; to mount the cluster all the same, leave out --brokers",
+                (char *)lines->pdata[lines->len - 1]);
     return 0;
 }
 

@@ -251,6 +251,23 @@ EOF
     "$KAFKAFS" --run "$W/hidden" -- true 3>&-
 }
 
+@test "a mount says why each broker did not start, and fails with --brokers" {
+    mounted --brokers=3 "$W/new"
+    unmounted "$W/new"
+    echo num.partitions=x >>"$W/new/server-1.properties"
+    start_refused 'broker 1 did not start: ' --brokers=3 "$W/new" "$M"
+    [[ $stderr == *num.partitions* ]]
+    flock -n "$W/new/metadata/lock" true
+    run -125 "$KAFKAFS" --brokers=3 --run "$W/new" -- touch "$W/ran" 3>&-
+    [ ! -e "$W/ran" ]
+
+    echo cluster.id=other >>"$W/new/broker-3/meta.properties"
+    mounted "$W/new" 2>"$W/said"
+    is "$(cut -d: -f1-3 "$W/said" | xargs)" 'kafkafs: warning: broker 1 did not start kafkafs: warning: broker 3 did not start'
+    is "$(ls "$M/brokers/ids")" 2
+    unmounted "$W/new"
+}
+
 @test "a directory without brokers mounts, with one warning that names --brokers=N" {
     local warning='this cluster has no brokers, .* --brokers=N$'
     mkdir "$W/notes"

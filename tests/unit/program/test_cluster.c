@@ -24,6 +24,25 @@ static void begins_and_ends(void **state)
     memory_cluster_free(f);
 }
 
+static void count_settled(void *n)
+{
+    ++*(int *)n;
+}
+
+/* The mount serves requests before the thread that starts the cluster has run. */
+static void settled_waits_for_the_start(void **state)
+{
+    struct memory_cluster *f = memory_cluster_new(1);
+    int n = 0;
+    struct settle_waiter *reader = settle_wait(f->settle, settle_begin(f->settle), count_settled, &n);
+    assert_int_equal(n, 0);
+    assert_int_equal(cluster_start(f->cluster), 0);
+    assert_int_equal(n, 1);
+    settle_cancel(f->settle, reader);
+    cluster_stop(f->cluster);
+    memory_cluster_free(f);
+}
+
 /* The mount has gone before the thread that starts the cluster came to it. */
 static void nothing_starts_after_the_end(void **state)
 {
@@ -56,6 +75,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
             cmocka_unit_test(begins_and_ends),
+            cmocka_unit_test(settled_waits_for_the_start),
             cmocka_unit_test(nothing_starts_after_the_end),
             cmocka_unit_test(the_end_comes_at_any_time),
     };
