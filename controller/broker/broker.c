@@ -262,6 +262,14 @@ bool broker_dir_online(const struct broker *b, int dir)
     return b->rm.dirs[dir].online;
 }
 
+void broker_each_request(const struct broker *b, void (*visit)(void *arg, const struct control_request *r), void *arg)
+{
+    if (b->work && b->work->cause)
+        visit(arg, b->work->cause->request);
+    for (const GList *link = b->requests.head; link; link = link->next)
+        visit(arg, ((const struct pending_request *)link->data)->request);
+}
+
 const struct metadata_cache *broker_metadata(const struct broker *b)
 {
     return b->metadata;

@@ -171,4 +171,6 @@ bool broker_dir_online(const struct broker *b, int dir);
 bool broker_replica(const struct broker *b, const char *topic, int32_t partition, struct replica_view *ret);
 /* Stops when `visit` returns false. */
 void broker_each_replica(const struct broker *b, bool (*visit)(void *arg, const struct replica_view *view), void *arg);
+/* Visits the control requests that it has not answered yet. */
+void broker_each_request(const struct broker *b, void (*visit)(void *arg, const struct control_request *r), void *arg);
 const struct metadata_cache *broker_metadata(const struct broker *b);

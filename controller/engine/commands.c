@@ -2,6 +2,7 @@
 #include <errno.h>
 #include "controller/config/notification.h"
 #include "controller/engine/broker_files.h"
+#include "controller/engine/jobs.h"
 #include "controller/engine/shutdown.h"
 #include "controller/engine/startup.h"
 #include "fs/tree/work_report.h"
@@ -80,8 +81,11 @@ static void free_request(struct engine_msg *m)
 static void handle_request(struct engine *e, struct engine_msg *m)
 {
     const struct request_msg *r = (struct request_msg *)m;
-    struct broker *core = hosted_core(hosted_find(e, r->broker_id), m);
+    struct hosted_broker *h = hosted_find(e, r->broker_id);
+    struct broker *core = hosted_core(h, m);
 
+    if (core && r->request->api != API_UPDATE_METADATA)
+        inc_need_disks(h->now, m->item.gen);
     if (core)
         broker_control_request(core, r->controller_id, r->broker_epoch, r->request, m->item.gen);
 }
@@ -196,6 +200,8 @@ void hosted_stop(struct hosted_broker *h, gen_t gen)
     waiters_answer(&h->starters, ECANCELED);
     if (h->state == HOSTED_RUNNING) {
         hosted_set_state(h, HOSTED_STOPPING);
+        inc_need_disks(h->now, gen);
+        inc_hold(h->now, gen); /* This lasts until its end, and so covers the pauses between its attempts. */
         broker_shutdown(h->now->core, gen);
     } else if (h->state == HOSTED_STARTING) {
         hosted_set_state(h, HOSTED_STOPPING);

@@ -43,6 +43,32 @@ static void env_inject_faults(void *ctx, const struct control_request *request, 
     control_requests_inject(inc->engine->config.faults, inc->broker->id, request, response);
 }
 
+/* Fails the writers whose new partitions this broker could not create. Without a response, the broker has halted. */
+static void fail_creators(
+        const struct incarnation *inc, const struct control_request *request, const struct control_response *response)
+{
+    const char *fault = inc->broker->fault;
+
+    for (guint i = 0; request->api == API_LEADER_AND_ISR && i < request->partition_states->len; i++) {
+        const struct partition_state *s = request->partition_states->pdata[i];
+        enum kafka_error error = response ? response->error : KERR_KAFKA_STORAGE_ERROR;
+        if (!error)
+            error = g_array_index(response->partition_errors, enum kafka_error, i);
+        bool has_leftover = error == KERR_INCONSISTENT_TOPIC_ID;
+        if (!s->is_new || (error != KERR_KAFKA_STORAGE_ERROR && !has_leftover))
+            continue;
+        const char *cause = has_leftover ? "it still has a replica of an earlier topic of this name" : fault;
+        g_autofree char *why = g_strdup_printf("the change stays stored, but broker %d could not create %s-%d: %s",
+                inc->broker->id, s->topic->name, s->partition, cause ? cause : kafka_error_name(error));
+        work_report_fail(has_leftover ? EINVAL : EIO, "/brokers/topics", s->topic->name, why);
+    }
+}
+
+static void fail_unanswered(void *inc, const struct control_request *request)
+{
+    fail_creators(inc, request, NULL);
+}
+
 static void env_respond(void *ctx, int32_t controller_id, int64_t broker_epoch, struct control_request *request,
         struct control_response *response, gen_t gen)
 {
@@ -50,6 +76,7 @@ static void env_respond(void *ctx, int32_t controller_id, int64_t broker_epoch, 
     const struct clients_port *clients = &inc->engine->config.clients;
 
     control_requests_log(inc->engine->config.requests, inc->broker->id, request, response);
+    fail_creators(inc, request, response);
     if (request->api == API_UPDATE_METADATA)
         clients->updated(clients->ctx);
     controller_thread_response(inc->engine->config.controller, controller_id, inc->broker->id, broker_epoch, request,
@@ -169,10 +196,12 @@ static void handle_end(struct engine *e, struct engine_msg *m)
 {
     struct end *end = (struct end *)m;
 
-    if (!end->inc->dead && end->why)
+    if (!end->inc->dead && end->why) {
+        broker_each_request(end->inc->core, fail_unanswered, end->inc);
         inc_fail(end->inc, EIO, g_steal_pointer(&end->why), m->item.gen);
-    else if (!end->inc->dead)
+    } else if (!end->inc->dead) {
         inc_end(end->inc, /* abrupt= */ false, m->item.gen, NULL, NULL);
+    }
     inc_unref(end->inc);
 }
 

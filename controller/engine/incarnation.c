@@ -1,5 +1,4 @@
 #include "controller/engine/incarnation.h"
-#include "fs/base/clock.h"
 
 struct incarnation *inc_new(struct hosted_broker *h)
 {
@@ -121,16 +120,18 @@ static bool any_dir_silent(const struct incarnation *inc)
 
 gen_t inc_held_as(struct incarnation *inc, gen_t gen)
 {
-    /* A healthy disk can have a job of an overdue generation too, but not for this long. */
-    enum { STALL_MS = 1000 };
-
-    for (size_t i = 0; i < inc->n_dirs; i++) {
-        const struct disk_job *head = g_queue_peek_head(&inc->dirs[i].outstanding);
-        bool is_stalled = head && monotonic_ms() - head->submitted_ms >= STALL_MS;
-        if (is_stalled && settle_is_overdue(inc->engine->config.settle, head->gen))
+    for (size_t i = 0; i < inc->n_dirs; i++)
+        if (inc->dirs[i].hangs)
             return settle_background(gen);
-    }
     return gen;
+}
+
+static void add_hold(struct incarnation *inc, gen_t key)
+{
+    guint n = GPOINTER_TO_UINT(g_hash_table_lookup(inc->holds, &key));
+
+    settle_hold(inc->engine->config.settle, key);
+    g_hash_table_replace(inc->holds, g_memdup2(&key, sizeof key), GUINT_TO_POINTER(n + 1));
 }
 
 /* Nobody waits for a silent disk, nor for what the core has still to do after it. */
@@ -138,12 +139,8 @@ void inc_hold(void *incarnation, gen_t gen)
 {
     struct incarnation *inc = incarnation;
 
-    if (gen < inc->gen_floor || any_dir_silent(inc))
-        return;
-    gen_t key = inc_held_as(inc, gen);
-    guint n = GPOINTER_TO_UINT(g_hash_table_lookup(inc->holds, &key));
-    settle_hold(inc->engine->config.settle, key);
-    g_hash_table_replace(inc->holds, g_memdup2(&key, sizeof key), GUINT_TO_POINTER(n + 1));
+    if (gen >= inc->gen_floor && !any_dir_silent(inc))
+        add_hold(inc, inc_held_as(inc, gen));
 }
 
 void inc_release(void *incarnation, gen_t gen)
@@ -161,6 +158,22 @@ void inc_release(void *incarnation, gen_t gen)
     settle_release(inc->engine->config.settle, key);
 }
 
+void inc_demote_holds(struct incarnation *inc)
+{
+    struct settle *settle = inc->engine->config.settle;
+    g_autoptr(GHashTable) old = inc->holds;
+    GHashTableIter it;
+    gpointer key, n;
+
+    inc->holds = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, NULL);
+    g_hash_table_iter_init(&it, old);
+    while (g_hash_table_iter_next(&it, &key, &n))
+        for (guint i = 0; i < GPOINTER_TO_UINT(n); i++) {
+            add_hold(inc, settle_background(*(gen_t *)key));
+            settle_release(settle, *(gen_t *)key);
+        }
+}
+
 void inc_drop_holds(struct incarnation *inc)
 {
     struct settle *settle = inc->engine->config.settle;
@@ -172,7 +185,5 @@ void inc_drop_holds(struct incarnation *inc)
         for (guint i = 0; i < GPOINTER_TO_UINT(n); i++)
             settle_release(settle, (gen_t) * (gint64 *)key);
     g_hash_table_remove_all(inc->holds);
-    gen_t now = settle_hold_now(settle);
-    settle_release(settle, now);
-    inc->gen_floor = now + 1;
+    inc->gen_floor = settle_begin(settle);
 }

@@ -15,6 +15,7 @@ struct inc_dir {
     char *why;                  /* it could not be opened; NULL: it was */
     GQueue outstanding;         /* struct disk_job, in the order of submission */
     int64_t last_answer_ms;
+    bool hangs;           /* It has not responded for OVERDUE_MS, so changes do not wait for it. */
     bool silent;          /* for longer than DISK_SILENCE_MS: nobody waits for it */
     GHashTable *meta;     /* owned reference, while starting; NULL: none */
     GArray *found;        /* struct found_log, owned, while starting */
@@ -73,10 +74,12 @@ void inc_empty_early(struct incarnation *inc, bool deliver);
 /* ---- generations that the core holds ---- */
 /* A generation that is held: `gen`, or the current one if it has been given up since (jobs.c). */
 gen_t inc_gen(struct incarnation *inc, gen_t gen);
-/* Returns the value with which new work of this broker holds `gen`. If a change has already waited too long for one of
- * its disks, the work would be stuck behind that disk too, and so it is background work (settle.h). */
+/* Returns the value with which new work of this broker holds `gen`. If one of its disks hangs,
+ * the work would be stuck behind that disk too, and so it is background work (settle.h). */
 gen_t inc_held_as(struct incarnation *inc, gen_t gen);
 /* broker_env.hold and release. */
 void inc_hold(void *incarnation, gen_t gen);
 void inc_release(void *incarnation, gen_t gen);
+/* Turns them into background work. */
+void inc_demote_holds(struct incarnation *inc);
 void inc_drop_holds(struct incarnation *inc);

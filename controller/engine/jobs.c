@@ -2,6 +2,7 @@
 #include <errno.h>
 #include "controller/disk/log_names.h"
 #include "fs/base/clock.h"
+#include "fs/tree/work_report.h"
 
 /* ---- from the worker's thread ---- */
 
@@ -36,6 +37,7 @@ static void handle_done(struct engine *e, struct engine_msg *m)
 
     g_queue_remove(&d->outstanding, s->job);
     d->last_answer_ms = monotonic_ms();
+    d->hangs = false;
     if (d->silent) {
         d->silent = false;
         journal_error(e->config.errors, 0, d->path, "broker %d: the disk is responding again", inc->broker->id);
@@ -120,7 +122,7 @@ static void handle_worker_ended(struct engine *e, struct engine_msg *m)
     w->inc->broker->old_parts--;
     if (atomic_exchange(&d->end_held, false))
         settle_release(e->config.settle, d->end_gen);
-    d->silent = false;
+    d->hangs = d->silent = false;
     e->part_ended(w->inc->broker, m->item.gen);
     inc_unref(w->inc);
 }
@@ -173,6 +175,7 @@ void inc_submit_job(struct incarnation *inc, int dir, struct disk_job *job, job_
         settle_hold(inc->engine->config.settle, job->held_as);
         atomic_store(&job->held, true);
     }
+    settle_begin(inc->engine->config.settle); /* A later change must not take this job for its own work. */
     g_queue_push_tail(&d->outstanding, job);
     if (d->worker) {
         disk_worker_submit(d->worker, job);
@@ -255,6 +258,36 @@ void inc_look(struct incarnation *inc, int dir, GPtrArray *names, gen_t gen)
 
 /* ---- silence ---- */
 
+#define DISKS "/disks" /* in a work report, with a log dir's path as the name */
+
+static void fail_writers(const struct incarnation *inc, const struct inc_dir *d)
+{
+    g_autofree char *why = g_strdup_printf(
+            "the change stays stored, but its work has made no progress for 10 seconds, because the disk of %s hangs "
+            "(broker %d). The work goes on when it responds; to wait for it: cat .state/settled",
+            d->path, inc->broker->id);
+
+    work_report_fail(ETIMEDOUT, DISKS, d->path, why);
+}
+
+void inc_need_disks(struct incarnation *inc, gen_t gen)
+{
+    for (const struct inc_dir *d = inc->dirs; d < inc->dirs + inc->n_dirs; d++) {
+        work_report_await_for(gen, DISKS, d->path);
+        if (d->hangs)
+            fail_writers(inc, d);
+    }
+}
+
+/* The changes that need the disk fail. The others no longer wait for this broker. */
+static void begin_hang(struct incarnation *inc, struct inc_dir *d)
+{
+    d->hangs = true;
+    fail_writers(inc, d);
+    inc_demote_holds(inc);
+    settle_mark_overdue(inc->engine->config.settle);
+}
+
 static void give_up(struct engine *e, struct disk_job *job)
 {
     if (atomic_exchange(&job->held, false))
@@ -295,13 +328,19 @@ int64_t engine_watch_disks(struct engine *e, int64_t now)
     for (guint i = 0; i < e->incs->len; i++) {
         struct incarnation *inc = g_ptr_array_index(e->incs, i);
         for (size_t k = 0; k < inc->n_dirs; k++) {
-            int64_t since = waiting_since(&inc->dirs[k]);
+            struct inc_dir *d = &inc->dirs[k];
+            int64_t since = waiting_since(d);
             if (since < 0)
                 continue;
-            if (now - since >= DISK_SILENCE_MS)
-                fall_silent(inc, &inc->dirs[k]);
-            else if (next < 0 || since + DISK_SILENCE_MS < next)
-                next = since + DISK_SILENCE_MS;
+            if (now - since < OVERDUE_MS) /* A long job can come to life again. */
+                d->hangs = false;
+            else if (!d->hangs)
+                begin_hang(inc, d);
+            int64_t due = since + (d->hangs ? DISK_SILENCE_MS : OVERDUE_MS);
+            if (now >= due)
+                fall_silent(inc, d);
+            else if (next < 0 || due < next)
+                next = due;
         }
     }
     return next;

@@ -14,5 +14,8 @@ void inc_submit_job(struct incarnation *inc, int dir, struct disk_job *job, job_
 void inc_end_worker(struct incarnation *inc, int dir, bool abrupt, gen_t gen);
 /* Looks at a dir: `names` NULL: all replicas that should be there. Takes the names over. */
 void inc_look(struct incarnation *inc, int dir, GPtrArray *names, gen_t gen);
-/* Says which disks are silent, and lets nobody wait for them. Returns the next time to look, -1: no need. */
+/* Says that work of generation `gen` needs this broker's disks. Its writers fail if one of them hangs, now or later.
+ * The broker handles one request at a time, so it does not matter which one. */
+void inc_need_disks(struct incarnation *inc, gen_t gen);
+/* Finds the disks that hang or are silent, and ends the waits for them. Returns the next time to look, -1: no need. */
 int64_t engine_watch_disks(struct engine *e, int64_t now);

@@ -11,6 +11,7 @@
 #include "fs/base/clock.h"
 
 #define ROOTS_ATTEMPTS 10
+#define OPEN_PATIENCE_MS 25000 /* so that a start on a hanging disk fails within 30 seconds */
 
 enum group_stage { GROUP_ROOTS, GROUP_OPEN, GROUP_IDS, GROUP_PASS, GROUP_REGISTER };
 
@@ -238,7 +239,7 @@ static void open_stage(struct start_group *g)
     struct engine *e = g->engine;
 
     g->stage = GROUP_OPEN;
-    g->deadline_ms = monotonic_ms() + DISK_SILENCE_MS;
+    g->deadline_ms = monotonic_ms() + OPEN_PATIENCE_MS;
     g_free(e->cluster_id);
     e->cluster_id = registration_cluster_id(e);
     if (!e->cluster_id) {
@@ -264,7 +265,7 @@ static int64_t deadline_of(const struct start_group *g)
         const struct incarnation *inc = g_ptr_array_index(g->incs, i);
         for (size_t k = 0; !inc->ready && k < inc->n_dirs; k++)
             if (inc->dirs[k].worker)
-                deadline = MAX(deadline, disk_worker_alive_ms(inc->dirs[k].worker) + DISK_SILENCE_MS);
+                deadline = MAX(deadline, disk_worker_alive_ms(inc->dirs[k].worker) + OPEN_PATIENCE_MS);
     }
     return deadline;
 }

@@ -5,7 +5,7 @@
 #include <string.h>
 #include "controller/config/logins.h"
 #include "controller/engine/commands.h"
-#include "controller/engine/incarnation.h"
+#include "controller/engine/jobs.h"
 
 static void wait_for(sem_t *done)
 {
@@ -29,7 +29,7 @@ struct inspection {
 static char *why_unreachable(const struct incarnation *inc)
 {
     for (size_t i = 0; i < inc->n_dirs; i++)
-        if (inc->dirs[i].silent && inc->dirs[i].online)
+        if (inc->dirs[i].hangs && inc->dirs[i].online)
             return g_strdup_printf("the disk of %s hangs", inc->dirs[i].path);
     for (size_t i = 0; inc->engine->config.clients.listens && i < inc->n_ports; i++)
         if (inc->ports[i].port == 0)
@@ -132,6 +132,8 @@ static int pause_deletion(struct hosted_broker *h, bool paused, gen_t gen)
 {
     if (!h->now || !h->now->core)
         return paused ? EAGAIN : 0;
+    if (!paused && broker_deletion_paused(h->now->core))
+        inc_need_disks(h->now, gen);
     broker_pause_deletion(h->now->core, paused, gen);
     return 0;
 }

@@ -85,7 +85,9 @@ static const char *status_of_source(struct query *q)
     return query_format(q, "%s", status);
 }
 
-static void read_store(struct query *q, struct snapshot *s)
+/* Returns false if the store is in the middle of a commit. The controller may then be waiting for it, and would not
+ * respond. */
+static bool read_store(struct query *q, struct snapshot *s)
 {
     const struct source_port *source = &q->readers->config.source;
     g_autofree char *why = NULL;
@@ -94,6 +96,9 @@ static void read_store(struct query *q, struct snapshot *s)
         snapshot_add_gap(s, ABOUT_STORE, NULL, query_format(q, "%s", why));
     else if (err != 0)
         s->store_failure = query_format(q, "%s", why);
+    bool is_busy = err == -ETIMEDOUT || err == -ETIME;
+    snapshot_add_gap(s, ABOUT_CLUSTER, NULL, is_busy ? "the controller waits for the store" : NULL);
+    return !is_busy;
 }
 
 static topic_names find_idle_throttles(const struct snapshot *s, GHashTable *own)
@@ -157,8 +162,8 @@ static void read_cluster(struct health_reading *r)
     struct mover *mover = r->file->state->config.admin->mover;
     g_autoptr(GHashTable) own_throttles = text_set_new();
     mover_add_throttled_topics(mover, own_throttles);
-    if (!r->file->topic)
-        read_store(q, s);
+    if (!r->file->topic && !read_store(q, s))
+        return;
     read_topics_for_health(r);
     if (!s->has_topics)
         return;

@@ -299,11 +299,3 @@ void settle_mark_overdue(struct settle *s)
     }
     pthread_mutex_unlock(&s->mutex);
 }
-
-bool settle_is_overdue(struct settle *s, gen_t gen)
-{
-    pthread_mutex_lock(&s->mutex);
-    bool is_overdue = gen >= s->oldest && count_of(s, gen)->is_overdue;
-    pthread_mutex_unlock(&s->mutex);
-    return is_overdue;
-}

@@ -41,8 +41,9 @@ int settle_cancel(struct settle *s, struct settle_waiter *w);
  * A change waits behind the same barrier. Only `settled` waits for these two kinds of work:
  *
  *   - Background work, which can take any time or may need the change's reply, such as a move on a live cluster.
- *   - Overdue work, for which an earlier change has already waited too long.
+ *   - Overdue work, which has made no progress for OVERDUE_MS.
  */
+enum { OVERDUE_MS = 10000 };
 
 /* Returns the value with which background work of `gen` is held and released. It is valid for nothing else, so the
  * consequences of background work are ordinary work again. */
@@ -59,8 +60,6 @@ uint64_t settle_progress(struct settle *s, gen_t bound);
 void settle_note_progress(struct settle *s, gen_t gen);
 /* Makes each generation that has work now overdue, until that work is done. */
 void settle_mark_overdue(struct settle *s);
-/* `gen` need not be held. */
-bool settle_is_overdue(struct settle *s, gen_t gen);
 /* Blocks until the work that has begun is done, except for background work, such as the caller's own read of `.state`.
  * Returns false after a timeout. */
 bool settle_await_foreground(struct settle *s, int seconds);

@@ -87,7 +87,7 @@ static void begin_step(struct edit *e, unsigned step)
     g_clear_pointer(&e->result_path, g_free);
     if (!e->has_changed) {
         work_report_unref(e->watch.report);
-        e->watch = waits_watch(e->mount);
+        e->watch = waits_watch(e->mount, e->gen);
         /* A saved tree can have requests that are out of date, which must not stop its copy. */
         bool is_optional = e->request.in_saved_tree && policy_path_is(e->mount->policy, edit_target(e), PATH_REQUEST);
         e->request.report = is_optional ? NULL : e->watch.report;
@@ -162,6 +162,13 @@ static bool end_step(struct edit *e)
     return true;
 }
 
+/* For an edit whose caller has got its reply before anything was changed. */
+static enum edit_state cancel(struct edit *e)
+{
+    g_autofree char *why = g_strconcat("this change was not made, because its ", e->early.cause, NULL);
+    return edit_decide(e, ECANCELED, why);
+}
+
 static void count_edit(struct mount *m, int difference)
 {
     pthread_mutex_lock(&m->lock);
@@ -183,6 +190,7 @@ static void advance(struct edit *e, enum edit_state from, enum edit_state state)
     g_assert(e->state == from);
     for (;;) {
         e->state = state;
+        early_reply_watch(m, &e->early, state != EDIT_AWAITS_ANSWER && state < EDIT_AWAITS_WORK);
         switch (state) {
         case EDIT_NEW:
             g_assert_not_reached();
@@ -201,14 +209,15 @@ static void advance(struct edit *e, enum edit_state from, enum edit_state state)
             break;
         }
         case EDIT_PLANNING:
-            if (e->early.is_sent && !e->has_changed)
-                state = edit_decide(e, ECANCELED, "this change was not made, because its writer was killed");
-            else
-                state = edit_make_plan(e);
+            state = e->early.cause && !e->has_changed ? cancel(e) : edit_make_plan(e);
             break;
         case EDIT_AWAITS_STORE:
-            send_to_store(e);
-            return;
+            if (!store_hangs(m->config.store)) {
+                send_to_store(e);
+                return;
+            }
+            state = edit_decide(e, ETIMEDOUT, "this change was not made, because " STORE_HANGS);
+            break;
         case EDIT_AWAITS_COMMAND:
             e->errors_end = journal_end(m->errors);
             e->plan.command(e->plan.command_ctx, e->path, e->gen, command_answered, e);
@@ -242,7 +251,7 @@ static void advance(struct edit *e, enum edit_state from, enum edit_state state)
         case EDIT_DONE:
             if (e->call != CALL_LAST_CLOSE)
                 early_reply_forbid(e->req);
-            if (e->early.is_sent && (e->call == CALL_NAME_CHANGE || e->call == CALL_CREATE))
+            if (e->early.cause && (e->call == CALL_NAME_CHANGE || e->call == CALL_CREATE))
                 notify_failed_edit(m->notifier, e);
             callers_end_edit(e);
             e->finish(e, e->err);
@@ -425,15 +434,16 @@ const struct edit *edit_of_commit(const struct commit *c)
 
 void edit_wait(struct mount *m, struct handle *h)
 {
-    struct timespec until;
-    bool bounded = store_is_remote(m->config.store);
-    int err = 0;
-    clock_gettime(CLOCK_MONOTONIC, &until);
-    until.tv_sec++;
+    const struct store *store = m->config.store;
+    bool gives_up = false;
     pthread_mutex_lock(&m->lock);
-    while (err == 0 && atomic_load_explicit(&h->busy, memory_order_acquire))
-        err = bounded ? pthread_cond_timedwait(&m->changed, &m->lock, &until)
-                      : pthread_cond_wait(&m->changed, &m->lock);
+    for (int64_t due_ms = monotonic_ms() + 1000; !gives_up && atomic_load_explicit(&h->busy, memory_order_acquire);) {
+        const struct timespec due = {.tv_sec = due_ms / 1000, .tv_nsec = due_ms % 1000 * 1000000};
+        if (pthread_cond_timedwait(&m->changed, &m->lock, &due) != 0) {
+            gives_up = store_is_remote(store) || store_hangs(store);
+            due_ms += 1000;
+        }
+    }
     pthread_mutex_unlock(&m->lock);
 }
 

@@ -160,7 +160,8 @@ bool edit_plan_blocks(const struct mount *m, const char *path);
 
 /* The edit behind a commit, or NULL if it is not one of this mount's. Store thread. */
 const struct edit *edit_of_commit(const struct commit *c);
-/* Waits until the handle's edit has been answered; for a store that can be out of reach, at most one second. */
+/* Waits until the handle's edit has been answered; for a store that can be out of reach, at most one second, and
+ * otherwise until the store counts as hanging. */
 void edit_wait(struct mount *m, struct handle *h);
 /* Waits until no edit is on its way. */
 void edits_drain(struct mount *m);

@@ -66,6 +66,7 @@ struct mount {
     struct notifier *unlisted_notifier;
     struct worker *planner;          /* for plans that wait for a server */
     struct worker *interrupts;       /* interrupts.h */
+    struct worker *watchdog;         /* likewise */
     uint64_t interrupted;            /* the request that the FUSE thread's latest interrupt names */
     struct refresher *refresher;     /* NULL unless the store is polled */
     struct first_reads *first_reads; /* likewise */
@@ -82,6 +83,8 @@ struct mount {
     bool stopping, looping;
     GHashTable *temporaries; /* temporary.h */
     int edits;               /* that have been submitted and have not finished */
+    GQueue watched;          /* struct early_reply (interrupts.h) */
+    bool is_watchdog_awake;
 };
 
 static inline struct mount *mount_of(fuse_req_t req)

@@ -116,6 +116,7 @@ static void mount_free(struct mount *m)
     prompts_free(m->prompts);
     worker_free(m->interrupts);
     worker_free(m->planner);
+    worker_free(m->watchdog);
     waits_free(m->waits);
     worker_free(m->last);
     refresher_free(m->refresher);
@@ -166,6 +167,7 @@ int mount_new(const struct mount_config *config, const char *const *options, siz
     }
     m->planner = worker_new("planner", edits_plan, NULL);
     m->interrupts = worker_new("interrupts", interrupts_repeat, m);
+    m->watchdog = worker_new("watchdog", interrupts_watch_store, m);
     clock_gettime(CLOCK_REALTIME, &m->started);
     m->budget.max = MAX_ALL_STAGED;
     m->temps_budget.max = MAX_ALL_TEMPS;
@@ -427,8 +429,7 @@ static int handle_requests(struct mount *m)
                 break;
             continue;
         }
-        if (header->opcode == FUSE_INTERRUPT)
-            interrupt_received(m, header);
+        request_received(m, header);
         WORK_FOR(((struct requester){.exists = true, .pid = (pid_t)header->pid, .uid = header->uid}));
         pthread_mutex_lock(&m->handling);
         fuse_session_process_buf(session, &buffer);

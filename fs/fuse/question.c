@@ -209,16 +209,17 @@ void question_ask(fuse_req_t req, const struct question *question)
     q->range = question->range;
     q->count = question->count;
     q->plus = question->plus;
+    gen_t gen = settle_hold_background_now(m->settle); /* It can wait for a silent broker. */
     if (question->query == STATE_WRITE) {
         q->change = notices_begin_change(m->config.notices);
-        q->watch = waits_watch(m);
+        q->watch = waits_watch(m, gen);
     }
     q->question = (struct state_question){
             .query = question->query,
             .path = q->path,
             .value = q->value,
             .report = q->watch.report,
-            .gen = settle_hold_background_now(m->settle), /* It can wait for a silent broker. */
+            .gen = gen,
             .epoch = snapshots_epoch(m),
             .caller = fuse_req_ctx(req)->pid,
             .for_size = question->for_size,

@@ -7,7 +7,8 @@
 #include "fs/fuse/snapshot.h"
 #include "fs/tree/work_report.h"
 
-enum { LIMIT_MS = 10000 };
+/* Hosted brokers notice a hanging disk first, and know which of the waiting changes need it. */
+enum { HOSTED_LIMIT_MS = OVERDUE_MS + 2000 };
 
 /* The kernel reports only a caller's first signal, which can be a harmless one. So the thread polls for signals. */
 enum { POLL_MS = 50 };
@@ -31,10 +32,10 @@ struct waits {
 
 /* ---- one wait ---- */
 
-struct work_watch waits_watch(const struct mount *m)
+struct work_watch waits_watch(const struct mount *m, gen_t gen)
 {
     const struct store *store = m->config.store;
-    return (struct work_watch){.report = m->waits && !m->raw ? work_report_new() : NULL,
+    return (struct work_watch){.report = m->waits && !m->raw ? work_report_new(gen) : NULL,
             .store_failures = store->failures,
             .store_shortages = store->shortages};
 }
@@ -48,13 +49,12 @@ static bool has_store_failed(const struct store *store, const struct work_watch 
 /* Replies with `err`, or else with an error if the work was dropped. */
 static void reply(struct mount *m, const struct waiting_change *change, int err, const char *why)
 {
-    g_autofree char *refusal = work_report_refusal(change->watch->report);
+    g_autofree char *refusal = work_report_refusal(change->watch->report, &err);
     if (change->watch->report && has_store_failed(m->config.store, change->watch)) {
         err = EIO;
         why = "the change stays stored, but the store has failed or is full, so its work may not be done; see "
               ".state/status";
     } else if (refusal) {
-        err = EINVAL;
         why = refusal;
     }
     if (why)
@@ -69,21 +69,25 @@ static bool is_done(struct mount *m, const struct wait *wait)
     return settle_change_is_done(m->settle, *wait->change.gen, wait->bound);
 }
 
-/* kafkafs cannot see the progress of a live cluster's work, so there the limit is for the whole wait. */
+/* kafkafs cannot see the progress of a live cluster's work, so there the limit is for the whole wait. The brokers'
+ * retries look like progress, so they do not count while the store hangs. */
 static bool has_timed_out(struct mount *m, struct wait *wait)
 {
-    uint64_t progress = m->config.is_live ? 0 : settle_progress(m->settle, wait->bound);
+    uint64_t progress = m->config.is_live || store_hangs(m->config.store) ? 0 : settle_progress(m->settle, wait->bound);
     if (progress > wait->progress) {
         wait->progress = progress;
-        wait->deadline_ms = monotonic_ms() + LIMIT_MS;
+        wait->deadline_ms = monotonic_ms() + HOSTED_LIMIT_MS;
     }
     return monotonic_ms() >= wait->deadline_ms;
 }
 
-static void time_out(struct mount *m, const struct waiting_change *change)
+static void time_out(struct mount *m, const struct wait *wait)
 {
+    const struct waiting_change *change = &wait->change;
     settle_mark_overdue(m->settle);
-    if (change->watch->report && !m->config.is_live)
+    if (!m->config.is_live && is_done(m, wait)) /* Only the work of earlier changes is left. */
+        reply(m, change, 0, NULL);
+    else if (change->watch->report && !m->config.is_live)
         reply(m, change, ETIMEDOUT,
                 "the change stays stored, but its work has made no progress for 10 seconds. Check the disks of the "
                 "brokers and of the cluster directory. The work goes on when they respond; to wait for it: cat "
@@ -107,7 +111,7 @@ static bool end_if_due(struct mount *m, struct wait *wait, bool closed)
                 "the change was made, but a signal has ended the wait for its work. To wait for that: cat "
                 ".state/settled");
     else if (has_timed_out(m, wait))
-        time_out(m, change);
+        time_out(m, wait);
     else
         return false;
     return true;
@@ -172,7 +176,8 @@ void waits_add(struct waits *w, const struct waiting_change *change)
 {
     struct mount *m = w->mount;
     settle_release(m->settle, settle_background(*change->gen));
-    struct wait wait = {*change, settle_begin(m->settle), monotonic_ms() + LIMIT_MS, 0};
+    struct wait wait = {
+            *change, settle_begin(m->settle), monotonic_ms() + (m->config.is_live ? OVERDUE_MS : HOSTED_LIMIT_MS), 0};
     if (is_done(m, &wait) || !hand_over(w, &wait))
         end_if_due(m, &wait, /* closed= */ true);
 }

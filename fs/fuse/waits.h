@@ -20,8 +20,8 @@ struct work_watch {
     unsigned store_failures, store_shortages; /* the store's counts before the change */
     bool makes_room;                          /* as its transaction does */
 };
-/* Starts to watch, before a change. A mount that does not wait, or has -o raw, judges nothing. */
-struct work_watch waits_watch(const struct mount *m);
+/* Starts to watch, before a change of generation `gen`. A mount that does not wait, or has -o raw, judges nothing. */
+struct work_watch waits_watch(const struct mount *m, gen_t gen);
 
 /* A change that has been made. Its pointers must stay valid until `reply` is called. */
 struct waiting_change {

@@ -1,6 +1,7 @@
 #include "fs/store/store.h"
 
 #include <semaphore.h>
+#include "fs/base/clock.h"
 
 int store_load(struct store *s, node_visitor *visit, void *arg, char **ret_why)
 {
@@ -55,6 +56,12 @@ void store_session_close(struct store *s, int64_t session, gen_t gen, void (*don
 void store_usage(struct store *s, struct store_usage *ret)
 {
     s->ops->usage(s, ret);
+}
+
+bool store_hangs(const struct store *s)
+{
+    int64_t began_ms = s->commit_began_ms;
+    return began_ms != 0 && monotonic_ms() - began_ms >= OVERDUE_MS;
 }
 
 int store_probe(struct store *s, char **ret_why)

@@ -80,8 +80,12 @@ struct store_usage {
 };
 void store_usage(struct store *s, struct store_usage *ret);
 /* Returns 0, or -errno with the reason why the embedded store cannot keep a change now. -ETIMEDOUT means that this is
- * unknown. It can block for a few seconds. Not on the store thread. */
+ * unknown, and -ETIME that the store hangs. It can block for a few seconds. Not on the store thread. */
 int store_probe(struct store *s, char **ret_why);
+
+/* Returns whether the embedded store has been in one commit for OVERDUE_MS. Any thread. */
+bool store_hangs(const struct store *s);
+#define STORE_HANGS "the disk of the store has not responded for 10 seconds"
 
 /* Gets a fault of an embedded store: `where` is the path of a znode or, without a leading slash, a place in the file.
  */
@@ -140,6 +144,7 @@ struct store {
     /* These count how often the embedded store has failed to keep the work of the controller or a broker: because it
      * has failed for good, and because it was full. Any thread may read them. */
     _Atomic unsigned failures, shortages;
-    const char *raised_prefix; /* These two are set by store_number_above(). */
+    _Atomic int64_t commit_began_ms; /* monotonic; 0 between the commits of the embedded store */
+    const char *raised_prefix;       /* These two are set by store_number_above(). */
     int64_t lowest_number;
 };

@@ -34,6 +34,14 @@ load ../lib/mount
     is "$(field "$M/.state/brokers/3/metadata/t/0" .leader)" -1
 }
 
+@test "a stop returns when the broker has stopped, even if it is the last one in sync" {
+    topic t '{"0":[2,3]}'
+    kill_broker 3
+    echo stopped >"$M/.state/brokers/2/state"
+    is "$(grep -c 'broker 2 controlled shutdown not done' "$M/.state/events")" 3
+    is "$(broker_state 2) $(leader t 0)" 'stopped -1'
+}
+
 @test "controlled shutdown moves leaders first; running starts the broker again" {
     topic t '{"0":[2,1],"1":[1,2]}'
     settle

@@ -242,7 +242,7 @@ repair() {
     settle
     rm -r "$M/brokers/topics/a"
     elect
-    topic a '{"0":[1,2,3]}'
+    refused "$EINVAL" topic a '{"0":[1,2,3]}'
     settle
     is "$(in_sync a 0) $(findings)" '1,3 log-dir-other-topic /brokers/topics/a'
 }

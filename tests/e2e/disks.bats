@@ -139,7 +139,9 @@ broker 2 has a failed log dir: $D/2/b: is gone: No such file or directory (repli
 
 @test "own disk is full: the topic goes on elsewhere, and here when there is room" {
     fallocate -l 100m "$D/2/filler" 2>/dev/null || dd if=/dev/zero of="$D/2/filler" bs=64k status=none || true
-    topic t '{"0":[2,1]}'
+    refused 'Input/output error' topic t '{"0":[2,1]}'
+    reason "broker 2 could not create t-0: $D/2/t-0: No space left"
+    topic u '{"0":[1,2]}' # The broker no longer runs.
     settle
     is "$(leader t 0)" 1
     rm "$D/2/filler"
@@ -170,6 +172,14 @@ broker 2 has a failed log dir: $D/2/b: is gone: No such file or directory (repli
     gone t
 }
 
+@test "a creation fails if a replica's directory cannot be made, unless two log dirs leave another place" {
+    touch "$D/1/t-1" "$D/2/a/u-0"
+    refused 'Input/output error' topic t '{"0":[3],"1":[3,1]}'
+    reason 'broker 1 could not create t-1'
+    topic u '{"0":[2]}'
+    [ -d "$D/2/b/u-0" ]
+}
+
 @test "a directory of another topic of that name stays, and the broker does not serve it" {
     topic t '{"0":[2,1]}'
     settle
@@ -177,8 +187,8 @@ broker 2 has a failed log dir: $D/2/b: is gone: No such file or directory (repli
     cp -r "$D/2/t-0" "$D/2/u-0"
     echo precious >"$D/2/u-0/precious"
     start_broker 2
-    topic u '{"0":[1,2]}'
-    settle
+    refused "$EINVAL" topic u '{"0":[1,2]}'
+    reason 'broker 2 could not create u-0: it still has a replica of an earlier topic'
     is "$(broker_state 2) $(in_sync u 0) $(in_sync t 0)" 'running 1 1,2'
     is "$(<"$D/2/u-0/precious")" precious
     grep "^error log-dir-other-topic .*$D/2/u-0" "$M/.state/check"

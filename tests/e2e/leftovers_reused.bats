@@ -16,6 +16,11 @@ create() {
 create_with_retention() {
     create "{\"partitions\":1,\"replication_factor\":3,\"config\":{\"retention.ms\":\"$1\"}}"
 }
+# The topic is stored, but a broker that has a replica of the earlier one cannot create the new one.
+over_leftovers() {
+    refused "$EINVAL" put_line "$M/brokers/topics/t" "$1"
+    reason 'it still has a replica of an earlier topic'
+}
 # Only a new controller forgets the partitions.
 remove_znode() {
     rm -r "$M/brokers/topics/t" "$M/controller"
@@ -120,7 +125,7 @@ DEFAULT=604800000
     kill_broker 2
     remove_znode
     start_broker 2
-    create_with_retention -1
+    over_leftovers '{"partitions":1,"replication_factor":3,"config":{"retention.ms":"-1"}}'
     is "$(retentions)" '-1 -1 -1'
 }
 
@@ -129,11 +134,11 @@ DEFAULT=604800000
     create_with_retention 1000
     remove_znode
     store_config topics/t retention.ms=2000
-    create '{"partitions":2,"replication_factor":3}'
+    over_leftovers '{"partitions":2,"replication_factor":3}'
     is "$(retentions)" '2000 2000 2000'
     remove_znode
     rm -r "$M/config/topics/t" "$D"/[123]/t-[01]
-    create '{"partitions":1,"replication_factor":3}'
+    over_leftovers '{"partitions":1,"replication_factor":3}'
     is "$(retentions)" "$DEFAULT $DEFAULT $DEFAULT"
 }
 
@@ -142,7 +147,7 @@ DEFAULT=604800000
     create_with_retention 1000
     remove_znode
     store_config topics/t retention.ms=2000
-    create '{"version":1,"partitions":{"0":[1],"1":[2]}}'
+    over_leftovers '{"version":1,"partitions":{"0":[1],"1":[2]}}'
     is "$(retentions)" "2000 2000 $DEFAULT"
     echo retention.ms=3000 >"$M/config/topics/t"
     move_to 1,2

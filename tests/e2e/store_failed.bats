@@ -3,6 +3,14 @@
 load ../lib/mount
 
 setup() { new_cluster; }
+thaw() {
+    [ -z "${FROZEN-}" ] || fsfreeze -u "$FROZEN"
+    FROZEN=
+}
+teardown() {
+    thaw
+    end_cluster
+}
 start() {
     start_kafkafs
     topic kept '{"0":[1]}'
@@ -146,16 +154,27 @@ own_disk() {
 }
 
 # bats test_tags=slow
-@test "a store whose disk hangs is unknown" {
+@test "a store whose disk hangs is unknown at first, and then fails each write that needs it" {
     needs_loop_device
     mkfs.ext4 -q "$W/image" 16M
     own_disk -o loop "$W/image"
     start
     fsfreeze -f "$C/metadata"
-    topic new '{"0":[1]}' &
-    run until_says '*unknown store-failed - *' cat "$M/.state/tables/problems"
-    fsfreeze -u "$C/metadata"
-    is "$status" 0
+    FROZEN=$C/metadata
+    refused 'timed out' topic new '{"0":[1]}' 3>&- &
+    local first=$!
+    refused 'timed out' rm "$M/brokers/ids/2" 3>&- &
+    until_says '*unknown store-failed - *' cat "$M/.state/tables/problems"
+    wait "$first"
     wait $!
+    grep 'ETIMEDOUT /brokers/topics/new: .* its change may still be made' "$M/.state/errors"
+    store_has_failed 'has not responded for 10 seconds'
+    refused 'timed out' mkdir "$M/admin/delete_topics/kept"
+    reason 'this change was not made'
+    echo paused >"$M/.state/brokers/3/replication"
+    thaw
+    settle
+    is "$(ls "$M/brokers/topics" | xargs) $(replicas_on_disk new) $(broker_state 2)" 'kept new 1/new-0 stopped'
+    mkdir "$M/admin/delete_topics/kept"
     store_is_healthy
 }

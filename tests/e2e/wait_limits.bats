@@ -19,6 +19,7 @@ setup() {
     topic t '{"0":[1,3]}'
     freeze "$D/3"
 }
+TIMED_OUT='timed out'
 FROZEN=()
 freeze() {
     fsfreeze -f "$1"
@@ -47,29 +48,42 @@ threads() { ps -L -o comm=,state= -p "$DAEMON" | tr -s ' '; }
 early_ends() { grep -c 'the change was made' "$M/.state/errors" || true; }
 
 # bats test_tags=slow
-@test "a hanging disk fails one change, and SIGCHLD does not end that wait" {
-    local status=0
+@test "a hanging disk fails each change that needs it, and SIGCHLD does not end that wait" {
+    local status=0 other
     start_deletion
+    topic other '{"0":[1,2]}' 3>&- &
+    other=$!
     kill -CHLD "$WRITER"
     wait "$WRITER" || status=$?
     is "$status" 110 'the errno, ETIMEDOUT'
     reason 'ETIMEDOUT /admin/delete_topics/t: the change stays stored, but its work has made no progress for 10 seconds'
     reason 'cat .state/settled'
 
-    # Later changes wait for the other disks only.
-    for name in a b c; do
-        topic $name '{"0":[1,3]}'
+    # Later changes fail too if they need that disk, after the other brokers have done their work.
+    for name in a b; do
+        refused "$TIMED_OUT" topic $name '{"0":[1,3]}'
+        reason "the disk of $D/3 hangs (broker 3)"
         [ -d "$D/1/$name-0" ]
     done
-    is "$(grep -c ETIMEDOUT "$M/.state/errors") $(early_ends)" '1 0'
+    refused "$TIMED_OUT" mkdir "$M/admin/delete_topics/a"
+    grep "^critical broker-unreachable 3 .*$D/3 hangs" "$M/.state/tables/problems"
+
+    # The others succeed, whether they began before or after that failure.
+    wait "$other"
+    topic c '{"0":[2,1]}'
+    mkdir "$M/admin/delete_topics/c"
+    gone c
+    is "$(grep -c ETIMEDOUT "$M/.state/errors") $(early_ends)" '4 0'
 
     # settled still waits for everything.
-    { settle && replicas_on_disk c; } >"$W/settled" 3>&- &
+    { settle && replicas_on_disk b; } >"$W/settled" 3>&- &
     topic d '{"0":[2]}'
     thaw
     wait $!
-    is "$(<"$W/settled")" '1/c-0 3/c-0'
+    is "$(<"$W/settled")" '1/b-0 3/b-0'
     gone t
+    gone a
+    is "$(grep -c broker-unreachable "$M/.state/tables/problems")" 0
     topic e '{"0":[3]}'
     [ -d "$D/3/e-0" ]
 }

@@ -360,11 +360,7 @@ kill_broker() {
 }
 # stop_broker ID: controlled shutdown; returns when it is down.
 stop_broker() {
-    local state
     echo stopped >"$M/.state/brokers/$1/state"
     settle
-    # a controlled shutdown may be retried by a timer, which the barrier does not wait for
-    while state=$(broker_state "$1") && [ "$state" = stopping ]; do sleep 0.05; done
-    is "$state" stopped "state of broker $1"
-    settle
+    is "$(broker_state "$1")" stopped "state of broker $1"
 }

@@ -5,6 +5,7 @@
 #include <pthread.h>
 #include <stdatomic.h>
 #include <time.h>
+#include "fs/base/clock.h"
 #include "fs/base/explain.h"
 #include "fs/store/local/apply.h"
 #include "fs/store/local/intake.h"
@@ -208,11 +209,13 @@ static int commit_batch(struct local_store *s, struct work *works, size_t n, GAr
 static int try_batch(struct local_store *s, struct work *works, size_t n, const char **ret_lost)
 {
     g_autoptr(GArray) changes = g_array_new(FALSE, FALSE, sizeof(struct change));
+    s->base.commit_began_ms = monotonic_ms();
     pthread_mutex_lock(&s->backend_lock);
     int err = commit_batch(s, works, n, changes, ret_lost);
     if (err < 0)
         apply_rollback(s->applier);
     pthread_mutex_unlock(&s->backend_lock);
+    s->base.commit_began_ms = 0;
     if (err < 0)
         return err;
     s->clients = count_clients(works, n) + intake_clients(s->intake); /* before those in it are answered */
@@ -356,6 +359,8 @@ static int local_probe(struct store *base, store_fault *fault, void *arg, char *
     struct timespec deadline;
     if (s->failure)
         return explain(-EROFS, ret_why, "%s", s->failure);
+    if (store_hangs(base))
+        return explain(-ETIME, ret_why, STORE_HANGS);
     if (s->opened_read_only || !s->backend->ops->probe)
         return 0;
     clock_gettime(CLOCK_REALTIME, &deadline);

@@ -133,7 +133,6 @@ static void test_overdue_work(void **state)
     assert_false(settle_change_is_done(s, later, bound));
     settle_release(s, slow);
     settle_release(s, settle_background(slow));
-    assert_false(settle_is_overdue(s, slow));
     settle_free(s);
     sem_destroy(&progress);
 }
