@@ -10,6 +10,7 @@ said to be done that is not, nothing foreign is touched, and after the repair an
 
 JOBS (2): cells at once.
 """
+import errno
 import fcntl
 import json
 import os
@@ -271,7 +272,12 @@ class Create:
         pass
 
     def ask(self, cluster):
-        write_topic(cluster, 't', self.replicas)
+        """The topic is stored even if the write fails because broker 2 cannot create its replica."""
+        try:
+            write_topic(cluster, 't', self.replicas)
+        except OSError as e:
+            if e.errno not in (errno.EIO, errno.EINVAL):
+                raise
 
     def again(self, cluster):
         pass
