@@ -187,14 +187,18 @@ static void test_only_kafka_3_7_is_sure_to_keep_a_leftover(void **state)
     }
 }
 
-/* Only a restart empties a cache, and that of the controller's broker causes an election. */
+/* Only a restart empties a cache, and that of the controller's broker causes an election. The new controller
+ * would act on a marker that is older than its topic. */
 static void test_what_blocks_an_election_blocks_a_restart(void **state)
 {
-    static const char *const trees[] = {"", "/brokers/ids\n/brokers/ids/x data=1\n"};
     for (int blocks = 0; blocks < 2; blocks++) {
-        g_autoptr(Survey) survey = survey_of("", ID);
-        g_autofree char *text = report(trees[blocks], survey, false);
-        const char *restart = strstr(text, "# start broker 2"), *block = strstr(text, "this needs a person: repair");
+        g_autofree char *nodes =
+                g_strdup_printf("/admin\n/admin/delete_topics\n/admin/delete_topics/u mzxid=%d\n"
+                                "/brokers/topics/u czxid=5 data={\"version\":1,\"partitions\":{\"0\":[1]}}\n",
+                        blocks ? 4 : 6);
+        g_autoptr(Survey) survey = survey_of(nodes, ID);
+        g_autofree char *text = report(nodes, survey, false);
+        const char *restart = strstr(text, "# start broker 2"), *block = strstr(text, "this needs a person: the next");
         if (!restart || strstr(text, "rm -f controller") || (block && block < restart) != blocks)
             fail_msg("%s", text);
     }
