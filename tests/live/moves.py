@@ -184,8 +184,8 @@ def a_throttled_move_is_cancelled_and_later_completed(c):
         c.sh(write_plan('throttled', [2]))
         moving(c, throttled=[2])
     finally:
-        c.sh('''echo leader.replication.throttled.rate= >> config/brokers/1
-                echo follower.replication.throttled.rate= >> config/brokers/2''')
+        c.sh('''echo -leader.replication.throttled.rate >> config/brokers/1
+                echo -follower.replication.throttled.rate >> config/brokers/2''')
     c.settle()
     assert not c.exists(PLAN)
     c.shows('replicas throttled', '2')

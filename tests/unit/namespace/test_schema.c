@@ -228,7 +228,7 @@ static void test_bad_values(void **state)
             {CONFIG, "{}", "config is missing"},
             {CONFIG, "{\"retention.ms\":\"5\"}", "config is missing"},
             {CONFIG, "{\"config\":{\"retention.msec\":\"5\"}}", "did you mean retention.ms?"},
-            {CONFIG, "retention.msec=", "did you mean retention.ms?"},
+            {CONFIG, "retention.ms=", "echo -retention.ms >>"},
             {CONFIG, "retention.ms=1\nsegment.ms=2\nretention.ms=3\n", "line 3: duplicate key retention.ms"},
             {CONFIG, "=1", "\"\" is not a valid key"},
     };
@@ -359,7 +359,7 @@ static void assert_stored(const char *path, const char *text, const char *want)
 static void test_lines(void **state)
 {
     assert_stored(CONFIG, "retention.ms=60000\n", "{\"version\":1,\"config\":{\"retention.ms\":\"60000\"}}");
-    assert_stored(CONFIG, "segment.ms=1\nretention.ms=\n", "{\"version\":1,\"config\":{\"segment.ms\":\"1\"}}");
+    assert_stored(CONFIG, "segment.ms=1\n-retention.ms\n", "{\"version\":1,\"config\":{\"segment.ms\":\"1\"}}");
     assert_stored("/config/brokers/1", "# mine\n\n b = x = y \r\na=1",
             "{\"version\":1,\"config\":{\"a\":\"1\",\"b\":\"x = y\"}}");
     assert_stored("/config/brokers/1", "a=\"\\\n", "{\"version\":1,\"config\":{\"a\":\"\\\"\\\\\"}}");
@@ -388,8 +388,9 @@ static void test_check_lines(void **state)
         const char *line;
         bool good;
     } lines[] = {{"dir=1\n", true}, {"b=1", true}, {"log.dir.x=2\n", false}, {"c=1\n", true}, {"d=5", false},
-            {"# any\n", true}, {"\n", true}, {"nothing\n", false}, {"k=\n", true}, {"num.io.threads=abc\n", false},
-            {"num.io.threads=1\n", true}, {"k=1\nk=2\n", false}, {"k=1\nl=2\n\nnothing", false}};
+            {"# any\n", true}, {"\n", true}, {"nothing\n", false}, {"k=\n", false}, {"-k\n", true},
+            {"num.io.threads=abc\n", false}, {"num.io.threads=1\n", true}, {"k=1\nk=2\n", false},
+            {"k=1\nl=2\n\nnothing", false}};
     for (size_t i = 0; i < G_N_ELEMENTS(lines); i++)
         assert_line("/config/brokers/1", NULL, before, lines[i].line, /* ended= */ true, lines[i].good);
 }
@@ -417,7 +418,7 @@ static void test_begun_lines(void **state)
             {CONFIG, "leader.replication.throttled.replicas=none", false}, {CONFIG, "old.k", true},
             {CONFIG, "old.key=old v", true}, {CONFIG, "old.key=new", false}, {CONFIG, "old.key=", true},
             {CONFIG, "old.keys=", false}, {broker, "of.a.plugin=x", true}, {broker, "garbage", true},
-            {broker, "not json", false}, {broker, "log.dirs=/", false}, {broker, "log.dirs=", true},
+            {broker, "not json", false}, {broker, "log.dirs=/", false}, {broker, "log.dirs=", false},
             {broker, "listeners=PL", true}, {def, "listeners=PL", false}, {user, "SCRAM-SHA-256=sa", true},
             {user, "SCRAM-SHA-256=salt=YQ==,iter", true}, {user, "SCRAM-SHA-256=secret", false},
             {broker, "k=\xc3", true}, {broker, "\xc3", true}, {broker, "k=\xff", false}};
@@ -448,8 +449,8 @@ static void test_apply_line(void **state)
     assert_applied("{\"version\":1,\"config\":{\"flush.ms\":\"2\",\"c\":\"3\"},\"n\":12345678901234567890}",
             "flush.ms=4\n", "{\"version\":1,\"config\":{\"flush.ms\":\"4\",\"c\":\"3\"},\"n\":12345678901234567890}");
     assert_applied(
-            "{\"version\":1,\"config\":{\"b\":\"2\",\"c\":\"3\"}}", "b=\n", "{\"version\":1,\"config\":{\"c\":\"3\"}}");
-    assert_applied("{\"version\":1,\"config\":{\"c\":\"3\"}}", "flush.ms=\n", NULL);
+            "{\"version\":1,\"config\":{\"b\":\"2\",\"c\":\"3\"}}", "-b\n", "{\"version\":1,\"config\":{\"c\":\"3\"}}");
+    assert_applied("{\"version\":1,\"config\":{\"c\":\"3\"}}", "flush.ms=1\n-flush.ms\n", NULL);
     assert_applied("{\"version\":1,\"config\":{\"c\":\"3\"}}", "# b\n", NULL);
     /* what is bad already does not stand in the way, alone or together */
     assert_applied("{\"config\":{\"retention.ms\":\"abc\"}}", "flush.ms=1\n",
