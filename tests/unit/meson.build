@@ -70,7 +70,7 @@ rooms = {
         'last_reads', 'review', 'runner']],
     'namespace': [namespace_dep, ['access_text', 'actions', 'live', 'paths', 'placement', 'rates', 'schema', 'topic_actions']],
     'repository': [repository_dep, ['order']],
-    'destructive': [[fake_cluster, repository_dep], ['acls', 'configs', 'groups', 'harm', 'moves', 'new_topics',
+    'destructive': [[fake_cluster, repository_dep], ['acls', 'configs', 'groups', 'harm', 'moves', 'new_topics', 'quotas',
         'records', 'refused_deny', 'retries', 'safe_to_stop', 'space', 'topics', 'undo']],
     'mover': [fake_cluster, ['brokers', 'cancels', 'limits', 'pacing', 'simulation', 'throttling']],
     'evidence': [fake_cluster, ['acl_effects', 'first_readings', 'group_lists', 'group_names', 'outcomes', 'probes', 'settings', 'shared_readings',
