@@ -148,9 +148,34 @@ static void as_the_table_says(void **state)
     assert_int_equal(faults, 0);
 }
 
+/* A client without a login is User:ANONYMOUS. */
+static void a_super_user_needs_the_whole_name(void **state)
+{
+    static const struct {
+        const char *users, *code;
+    } rows[] = {{"User:ANONYMOUS2", "31"}, {"User:ANONYMOU", "31"}, {"User:root; User:ANONYMOUS", "0"}};
+    cJSON *fields =
+            cJSON_Parse("{\"ResourceTypeFilter\":1,\"PatternTypeFilter\":1,\"Operation\":1,\"PermissionType\":1}");
+    for (size_t i = 0; i < G_N_ELEMENTS(rows); i++) {
+        g_autofree char *settings = g_strdup_printf(
+                "authorizer.class.name=kafka.security.authorizer.AclAuthorizer\nsuper.users=%s\n", rows[i].users);
+        struct memory_cluster *c = memory_cluster_with(1, settings);
+        assert_int_equal(cluster_start(c->cluster), 0);
+        memory_cluster_settle(c);
+        g_autofree char *answer = ask(memory_cluster_port(c, 1), "DescribeAcls", 3, fields);
+        g_autofree char *expected = g_strdup_printf("\"errorCode\":%s,", rows[i].code);
+        cluster_stop(c->cluster);
+        memory_cluster_free(c);
+        if (!strstr(answer, expected))
+            fail_msg("with super.users=%s, the response is %s", rows[i].users, answer);
+    }
+    cJSON_Delete(fields);
+}
+
 int main(int argc, char **argv)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(as_the_table_says)};
+    const struct CMUnitTest tests[] = {
+            cmocka_unit_test(as_the_table_says), cmocka_unit_test(a_super_user_needs_the_whole_name)};
     table = argv[1];
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
