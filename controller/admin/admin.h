@@ -164,9 +164,9 @@ struct alter_acls {
     bool temporary; /* a temporary file is removed: no guard applies, and undo does not restore it */
 };
 void admin_alter_acls(const struct admin *a, const struct alter_acls *op, struct plan *ret);
-/* Refuses the plan and returns true if `acls` (struct acl) would add an entry to a resource that cannot exist. */
-bool admin_refuse_acl_resource(
-        const struct admin *a, const struct acl_resource *r, const GArray *acls, struct plan *plan);
+/* Refuses the plan and returns true if `acls` (struct acl) would add an entry to a resource that cannot exist, or with
+ * `strict` an entry that matches nobody. */
+bool admin_refuse_new_acls(const struct admin *a, const struct acl_resource *r, const GArray *acls, struct plan *plan);
 /* Returns the shell command that removes all ACLs of a resource. The caller frees it. */
 char *admin_acl_removal_command(struct mirror *m, const struct acl_resource *r);
 

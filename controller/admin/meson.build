@@ -5,7 +5,7 @@ libadmin = static_library('kafka_admin', files(
     'write_polls.c', 'runner.c', 'targets.c', 'topic_index.c', 'undo.c', 'undo_script.c', 'write.c', 'writer.c',
     'acls/acl_advice.c', 'acls/acl_batch.c', 'acls/acl_numbers.c', 'acls/acl_review.c', 'acls/op_alter_acls.c',
     'configs/config_requests.c', 'configs/config_review.c', 'configs/config_undo.c', 'configs/config_warnings.c',
-    'acls/acl_checks.c', 'acls/acl_states.c',
+    'acls/acl_checks.c', 'acls/acl_commands.c', 'acls/acl_states.c',
     'configs/config_words.c', 'configs/effective.c', 'configs/hosted_rules.c', 'configs/min_isr_write.c', 'configs/op_alter_config.c',
     'configs/protected_keys.c', 'configs/quota_batch.c', 'configs/stopped_clients.c', 'configs/unshown_keys.c',
     'confirm/confirm.c', 'confirm/held_writes.c', 'confirm/limits.c', 'confirm/review.c',

@@ -8,7 +8,7 @@
 #define NOTHING "nothing, "
 
 const char undo_functions[] =
-        "status=0 left=0 moves= moved= configs= late_throttle=none late_max_moves=none\n"
+        "status=0 left=0 moves= moved= configs= late_throttle=none late_max_moves=none denies_by_default=\n"
         "skipped() { printf 'skipped, changed since: %s\\n' \"$1\" >&2; left=1; }\n"
         "failed() { printf 'failed: %s\\n' \"$1\" >&2; tail -n 1 .state/errors >&2; status=1; }\n"
         "# query COMMAND...: sets text to its output, and found unless its file does not exist. Other errors fail.\n"
@@ -28,9 +28,19 @@ const char undo_functions[] =
         "load() { query cat -- \"$1\" && text=$(printf %s \"$text\" | tr -d ' \\t\\r\\n'); }\n"
         "has() { load \"$1\" && case $text in *\"$2\"*) ;; *) false ;; esac; }\n"
         "lacks() { load \"$1\" && case $text in *\"$2\"*) false ;; esac; }\n"
-        "# has_acls FILE JSON: the file has exactly these entries. Their order depends on the kind of mount.\n"
-        "entries() { printf '%s\\n' \"$1\" | tr '{}' '\\n\\n' | LC_ALL=C sort; }\n"
-        "has_acls() { load \"$1\" && [ \"$(entries \"$text\")\" = \"$(entries \"$2\")\" ]; }\n"
+        "# restore_acl FILE JSON DOCUMENT: adds the entry unless the file has it\n"
+        "restore_acl() {\n"
+        "    lacks \"$1\" \"$2\" || return 0\n"
+        "    mkdir -p \"${1%/*}\" && printf '%s\\n' \"$3\" >>\"$1\" || failed \"adding $3 to $1\"\n"
+        "}\n"
+        "# remove_acl FILE JSON LINE: removes the entry if the file has it\n"
+        "remove_acl() {\n"
+        "    has \"$1\" \"$2\" || return 0\n"
+        "    case $denies_by_default:$text in\n"
+        "    :*\"[$2]\"*) printf 'kept, because %s may be open to all without it: %s\\n' \"$1\" \"$3\" >&2; left=1 ;;\n"
+        "    *) printf '%s\\n' \"-$3\" >>\"$1\" || failed \"removing $3 from $1\" ;;\n"
+        "    esac\n"
+        "}\n"
         "# committed DIRECTORY LINE...: the group has these offsets\n"
         "committed() {\n"
         "    query cat -- \"$1/offsets\" || return\n"
@@ -189,15 +199,20 @@ char *undo_comment_line(const char *text)
     return g_string_free(line, FALSE);
 }
 
+char *undo_left_out(const char *command, const char *why)
+{
+    g_autofree char *reason = g_strconcat(UNDO_LEFT_OUT, why, NULL);
+    g_autofree char *first = undo_comment_line(reason), *second = command ? undo_comment_line(command) : NULL;
+    return g_strconcat(first, second, NULL);
+}
+
 void undo_comment(struct plan *plan, const char *command, const char *fmt, ...)
 {
     va_list args;
     va_start(args, fmt);
     g_autofree char *why = g_strdup_vprintf(fmt, args);
     va_end(args);
-    g_autofree char *reason = g_strconcat(UNDO_LEFT_OUT, why, NULL), *nothing = g_strconcat(NOTHING, why, NULL);
-    g_autofree char *first = undo_comment_line(reason), *second = command ? undo_comment_line(command) : NULL;
-    g_autofree char *lines = g_strconcat(first, second, NULL);
+    g_autofree char *nothing = g_strconcat(NOTHING, why, NULL), *lines = undo_left_out(command, why);
     undo_add(plan, command ? command : nothing, lines);
 }
 

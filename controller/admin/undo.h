@@ -12,8 +12,8 @@ extern const char undo_functions[];
 
 /* Returns a one-line shell command that writes exactly these bytes. `redirection` is ">" or ">>". */
 char *undo_write_command(const char *data, size_t len, const char *redirection, const char *file);
-/* Adds the condition that `file` contains `json` (`test` is "has"), does not ("lacks"), or has the same ACL
- * entries ("has_acls"). White space is ignored. */
+/* Adds a call of the shell function `test` to the condition. "has" requires that `file` contains `json`, and "lacks"
+ * that it does not. White space is ignored. */
 void undo_require(GString *condition, const char *test, const char *file, const char *json);
 /* Adds the condition that the topic has not been created, deleted or replaced in the meantime. */
 void undo_require_same_topic(GString *condition, struct mirror *m, const char *topic);
@@ -28,6 +28,8 @@ void undo_limit(struct plan *plan, const char *name, const char *before, const c
 /* Records a change that the script must not or cannot undo. The script gets only a comment with the reason and
  * `command`, which is NULL if the change cannot be undone. */
 void undo_comment(struct plan *plan, const char *command, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
+/* Returns the lines that undo_comment() adds to the script. */
+char *undo_left_out(const char *command, const char *why);
 /* Notes why there is nothing to undo. The write is recorded only if it has some other effect (record.h). */
 void undo_nothing(struct plan *plan, const char *why);
 /* Adds a command for the log and lines for the script, as they are. */

@@ -186,7 +186,7 @@ bool plan_acls(const struct actions *a, const struct request *r, cJSON *doc, str
     acl_resource_of(r->path, &resource);
     g_autoptr(GArray) acls = acls_decode(stored);
     if (!a->admin.as_live)
-        return admin_refuse_acl_resource(&a->admin, &resource, acls, ret);
+        return admin_refuse_new_acls(&a->admin, &resource, acls, ret);
     admin_alter_acls(&a->admin, &(struct alter_acls){resource, .add = acls, .replace = true}, ret);
     return true;
 }

@@ -83,16 +83,3 @@ void acl_order_clear(struct acl_order *order)
     for (enum acl_phase phase = 0; phase < N_ACL_PHASES; phase++)
         g_clear_pointer(&order->phases[phase], g_ptr_array_unref);
 }
-
-const char *acl_order_lockout(enum acl_phase phase, const struct acl_step *step)
-{
-    static const char *const vital[] = {"All", "Alter", "ClusterAction", NULL};
-    if (phase == ADD_FIRST_OF_CLUSTER)
-        return "the first entry of the resource Cluster";
-    if (step->resource.type != ACL_RESOURCE_CLUSTER || (phase != ADD_DENY && phase != REMOVE_ALLOW))
-        return NULL;
-    for (guint i = 0; i < step->entries->len; i++)
-        if (g_strv_contains(vital, acl_operation_name(g_array_index(step->entries, struct acl, i).operation)))
-            return "removing or denying Alter, ClusterAction or All on the resource Cluster";
-    return NULL;
-}

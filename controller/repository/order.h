@@ -32,5 +32,3 @@ struct acl_order {
 
 void acl_order_init(struct acl_order *order, const GPtrArray *differences);
 void acl_order_clear(struct acl_order *order);
-/* Returns how the step can lock out the brokers or the administrator, or NULL if it cannot. */
-const char *acl_order_lockout(enum acl_phase phase, const struct acl_step *step);

@@ -106,19 +106,13 @@ static void preview_acls(const struct preview *p, struct difference *d)
     g_clear_pointer(&p->admin->write->review, review_free);
 }
 
-static void check_acl_steps(const struct preview *p)
+static void check_acl_permission(const struct preview *p)
 {
     const struct difference *any = NULL;
-    for (enum acl_phase phase = 0; phase < N_ACL_PHASES; phase++) {
-        const GPtrArray *steps = p->changes->acls.phases[phase];
-        for (guint i = 0; i < steps->len; i++) {
-            const struct ordered_step *s = steps->pdata[i];
-            const char *how = acl_order_lockout(phase, &s->step);
-            any = s->difference;
-            if (how && p->changes->scope.admin->guard)
-                complain(p->complaints, s->difference->subject->label,
-                        "%s can lock out the brokers or the administrator. If you mean that, add -o noguard", how);
-        }
+    for (guint i = 0; i < p->changes->differences->len; i++) {
+        const struct difference *d = p->changes->differences->pdata[i];
+        if (d->subject->type == DEFINES_ACLS && d->kind != KIND_MANUAL)
+            any = d;
     }
     if (any && permissions_lack(permissions_on_cluster(p->admin), OPERATION_ALTER))
         report_refusal(p, any, EACCES, "ACLs need the Alter permission on the cluster");
@@ -309,7 +303,7 @@ void changes_preview(struct changes *changes, struct complaints *c)
     for (guint i = 0; i < changes->quotas->len; i += MAX_BATCH)
         preview_quotas(&p, (struct difference **)changes->quotas->pdata + i, MIN(changes->quotas->len - i, MAX_BATCH));
     preview_deletions(&p);
-    check_acl_steps(&p);
+    check_acl_permission(&p);
     if (changes->topics->len > 0)
         preview_topics(&p);
     differences_sort_by_kind(changes->differences);

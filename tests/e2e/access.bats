@@ -48,9 +48,9 @@ acl_lines() {
     refused "$ENOENT" add $F '-Allow Read * User:a'
     refused "$EINVAL" add $F 'Allow Read * User:a' 'Allow Raed * User:b'
     is "$(ls kafka-acl/Topic)" ''
-    add $F $'\xef\xbb\xbfAllow\tRead\t*\tUser:a\r' 'deny WRITE ::1 User:CN=B c,O=d'
+    add $F $'\xef\xbb\xbfAllow\tRead\t*\tUser:a\r' 'deny WRITE 0:0:0:0:0:0:0:1 User:CN=B c,O=d'
     acls 'User:} Allow' | gojq . | exact_dd bs=7 >>$F
-    local all='Allow Read * User:a|Allow Read * User:}|Deny Write ::1 User:CN=B c,O=d'
+    local all='Allow Read * User:a|Allow Read * User:}|Deny Write 0:0:0:0:0:0:0:1 User:CN=B c,O=d'
     entries "$all"
 
     refused "$ENOENT" add $F 'Allow Read * User:new' '-Allow Write * User:a'
@@ -69,7 +69,7 @@ acl_lines() {
     entries "$all"
 
     {
-        echo '-Deny Write ::1 User:CN=B c,O=d'
+        echo '-Deny Write 0:0:0:0:0:0:0:1 User:CN=B c,O=d'
         at_once '-Allow Read * User:a' '-Allow Read * User:}'
         echo 'Allow All * User:again'
     } >>$F
@@ -160,10 +160,10 @@ passwords() {
     add "$H/$F" 'Allow Read * User:other'
     add $F 'Allow Read * User:b'
     run -1 sh .state/undo
-    is "$(field "$H/$F" '[.acls[].principal]')" User:a,User:other
+    is "$(field "$H/$F" '[.acls[].principal]')" User:other
     add $F "Deny Read * User:it's"
     eval "$(sed -n '$s/.*what undoes it: //p' <(grep 'what undoes it' .state/events))"
-    is "$(field "$H/$F" '[.acls[].principal]')" User:a,User:other
+    is "$(field "$H/$F" '[.acls[].principal]')" User:other
 }
 
 @test "-o confirm holds what takes access away" {
@@ -211,21 +211,15 @@ passwords() {
     add $F 'Deny Read 0:0:0:0:0:0:0:1 User:a' 'Deny Write 192.0.2.1 User:a' 'Allow All * User:a'
     add $U 'SCRAM-SHA-512=[password=p]'
     add $F 'Deny Read * User:CN=a b' 'Deny Read * User:CN=a,OU=urn:b c:d' 'Deny Read * User:Super User'
-    run ! grep -E 'matches no|has no operation|can log in|one principal' .state/errors
+    run ! grep -E 'matches no|has no operation|can log in' .state/errors
     while IFS='|' read -r file line why; do
         add "$file" "$line"
         grep "WARN .*$why" .state/errors
     done <<'END'
-kafka-acl/Topic/t|Deny Read ::1 User:a|spells this one 0:0:0:0:0:0:0:1$
-kafka-acl/Topic/t|Deny Read [2001:0DB8::A] User:a|spells this one 2001:db8:0:0:0:0:0:a$
-kafka-acl/Topic/t|Deny Read ::ffff:192.0.2.1 User:a|spells this one 192.0.2.1$
 kafka-acl/Topic/t|Allow IdempotentWrite * User:a|no operation IdempotentWrite
-kafka-acl/Topic/t|Deny Write * User:x User:y|"User:x User:y" is one principal
-kafka-acl/Topic/t|Deny Write * User:x,User:y|"User:x,User:y" is one principal
-kafka-acl/Topic/t|Deny Write * Role:x Role:y|"Role:x Role:y" is one principal
-kafka-acl/Topic/t|Deny Write * User:CN=a b Group:y|"User:CN=a b Group:y" is one principal
+kafka-acl/Topic/t|Deny Write * User:CN=a b Group:y|"User:CN=a b Group:y" probably matches nobody
 kafka-acl/Group/g|Deny Write * User:a|no operation Write
 config/users/j%C3%BCrgen/.data|SCRAM-SHA-512=[password=p]|nobody can log in
 END
-    grep -F '"User:x User:y"' $F
+    grep -F '"User:CN=a b Group:y"' $F
 }

@@ -4,6 +4,7 @@ load ../lib/mount
 load ../lib/held
 load ../lib/proxy
 load ../lib/repository
+load ../lib/wire
 
 LITERAL=kafka-acl/Topic
 PREFIX=kafka-acl-extended/prefixed/Topic
@@ -20,6 +21,11 @@ teardown() {
 
 # stored FILE LINE...: adds entries in the cluster.
 stored() { at_once "${@:2}" >>"$H/$1"; }
+# dead PREFIX PERMISSION HOST USER: a Kafka client adds an entry for Read that the mount would refuse.
+dead() {
+    wire "assert outcome(connect(), 'CreateAcls', 3, Creations=[dict(ResourceType=2, ResourceName='$1', ResourcePatternType=4,
+        Principal='User:$4', Host='$3', Operation=3, PermissionType={'Deny': 2, 'Allow': 3}['$2'])]) == [0]"
+}
 # wanted FILE LINE...: replaces the file of the directory.
 wanted() {
     put "$R/access/$1" "$(jq -nc '{version: 1, acls: [$ARGS.positional[] | split(" ")
@@ -64,7 +70,9 @@ access() { cat "$H/.state/topics/$1/access"; }
 }
 
 @test "an Allow that is denied anyway, or that matches no client, is not named" {
-    stored "$PREFIX/o" 'Allow Read * User:eve' 'Allow Read example.org User:anna' 'Allow Read 10.0.0.0/8 User:anna'
+    stored "$PREFIX/o" 'Allow Read * User:eve'
+    dead o Allow example.org anna
+    dead o Allow 10.0.0.0/8 anna
     stored $LITERAL/orders 'Allow Read * User:eve'
     save
     wanted $LITERAL/orders 'Deny Read * User:eve'
@@ -111,12 +119,6 @@ access() { cat "$H/.state/topics/$1/access"; }
     line_of "$PREFIX/pay."
     says "still allowed by $LITERAL/pay.1, *, $LITERAL/pay.5 and 2 more files; User:b * still allowed by 1 more file;"
     is "$(grep -o "$LITERAL/" <<<"$output" | wc -l)" 5
-}
-
-@test "a network gets a warning before Kafka 4.4, and a Deny with it leaves the access" {
-    wanted $LITERAL/orders 'Allow Read * User:anna' 'Deny Read * User:eve' 'Deny Read 127.0.0.0/8 User:anna'
-    line_of $LITERAL/orders
-    says "from host 127.0.0.0/8, but is still allowed by $LITERAL/orders; *would warn: * matches no client: brokers before Kafka 4.4"
 }
 
 @test "the first and the last entry of a file open or close nothing while a prefix applies" {
@@ -174,8 +176,9 @@ access() { cat "$H/.state/topics/$1/access"; }
 
 @test "access has a row for each decided operation, and for each host whose answer differs" {
     stored "$LITERAL/*" 'Allow DescribeConfigs * User:*' 'Deny DescribeConfigs 10.0.0.9 User:*'
-    stored "$PREFIX/ord" 'Allow Read 10.0.0.1 User:anna' 'Allow Write 10.0.0.2 User:CN=b c' 'Deny Read 10.0.0.0/8 User:anna' \
-        'Deny Read example.org User:anna'
+    stored "$PREFIX/ord" 'Allow Read 10.0.0.1 User:anna' 'Allow Write 10.0.0.2 User:CN=b c'
+    dead ord Deny 10.0.0.0/8 anna
+    dead ord Deny example.org anna
     stored "$PREFIX/orders2" 'Allow All * User:nobody'
     stored kafka-acl/Group/orders 'Allow All * User:nobody'
     diff - <(access orders) <<EOF
@@ -226,7 +229,7 @@ EOF
 }
 
 @test "a preview says that a Deny of Describe stops clients, except on Cluster" {
-    wanted kafka-acl/Group/g 'Deny Describe * User:anna' 'Deny Delete * User:anna' 'Deny Describe example.org User:bert'
+    wanted kafka-acl/Group/g 'Deny Describe * User:anna' 'Deny Delete * User:anna'
     wanted kafka-acl/Cluster/kafka-cluster 'Deny Describe * User:anna'
     line_of kafka-acl/Group/g
     says 'User:anna is denied Describe from any host, which stops its clients'

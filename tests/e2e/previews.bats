@@ -61,8 +61,8 @@ foretold() {
     ((n > 0)) || fail "no warning for $1"
 }
 foretold_everywhere() {
-    foretold 'echo "Deny Read * user:eve" >>$F'
-    foretold 'echo "Allow Read example.org User:c" >>$F'
+    foretold 'echo "Deny Read * User:eve*" >>$F'
+    foretold 'echo "Allow IdempotentWrite * User:c" >>$F'
     foretold 'echo "Allow Write * User:c" >>"kafka-acl/Topic/x*"'
     foretold 'echo "-Allow Read * User:a" >>kafka-acl/Topic/u'
     foretold 'echo 50 >.state/admin/throttle'
@@ -99,7 +99,7 @@ foretold_everywhere() {
 
 @test "a warning alone holds nothing" {
     remount -o confirm
-    echo 'Allow Read * user:eve' >>$F
+    echo 'Allow Read * User:eve*' >>$F
     echo 50 >.state/admin/throttle
     holds
     is "$(warnings_after 0 | grep -c 'matches nobody\|hardly advance')" 2
@@ -139,8 +139,8 @@ foretold_everywhere() {
     local lines=() i
     remount -o confirm
     for i in {1..60}; do lines+=("Allow Read * User:reader$i"); done
-    held '*' 'at_once "${lines[@]}" "Deny Read * user:eve" >>$F'
-    reason 'user:eve is denied Read'
+    held '*' 'at_once "${lines[@]}" "Deny Read * User:eve*" >>$F'
+    reason 'User:eve* is denied Read'
     reason 'matches nobody'
     reason "covers 61 lines. To apply it: echo $ID"
     printf 'Deny Read * User:%0200d\n' {1..200} >"$W/entries"

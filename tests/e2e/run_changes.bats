@@ -89,13 +89,12 @@ END
     is "$(principals)" User:zoe
 }
 
-@test "the undo script exits with 1 if another client's entry keeps it from a step" {
+@test "the undo script takes back a grant beside another client's entry" {
     authorize
     grant zoe
     echo 'Allow Read * User:other' >>"$M/$ACLS"
-    run -1 undo
-    [[ $output == *skipped* ]]
-    is "$(principals)" 'User:zoe User:other'
+    run -0 undo
+    is "$(principals)" User:other
 }
 
 @test "an undo script of kafka:// takes back ACLs in the hosted mount, which orders them differently" {

@@ -59,6 +59,7 @@ Add a Deny*|acl Allow a; acl Allow b|cat "$W/only-a" >kafka-acl/Topic/$T
 Remove the last ACL*|acl Allow a|echo '-Allow Read * User:a' >>kafka-acl/Topic/$T
 Drop a Deny*|acl Allow a; acl Deny b|cat "$W/only-a" >kafka-acl/Topic/$T
 Drop a Deny*|acl Allow a|rm kafka-acl/Topic/$T
+*ACLs of `Cluster`*|:|mkdir -p kafka-acl/Cluster; echo 'Allow Describe * User:a' >>kafka-acl/Cluster/kafka-cluster
 Set a new password*|:|mkdir config/users/$T; echo 'SCRAM-SHA-256=[password=new]' >>config/users/$T/.data
 Replace or remove a password*|password|echo 'SCRAM-SHA-256=[password=new]' >>config/users/$T/.data
 Replace or remove a password*|password|echo -SCRAM-SHA-256 >>config/users/$T/.data

@@ -24,12 +24,15 @@ def add(port, seed):
     def name():
         return ''.join(chance.choices(PIECES, k=chance.randint(1, 3)))
 
+    def principal():
+        return f'User:{name()}'.replace(' User:', 'User:')  # --apply refuses a list of principals.
+
     def entity():
         types = chance.choice([['user'], ['client-id'], ['user', 'client-id']])
         return tuple((kind, None if chance.random() < 0.05 else name()) for kind in types)
 
     acls = [{'ResourceType': chance.choice([TOPIC, GROUP, TRANSACTIONAL_ID]), 'ResourceName': resource,
-             'ResourcePatternType': chance.choice([LITERAL, PREFIXED]), 'Principal': f'User:{name()}', 'Host': '*',
+             'ResourcePatternType': chance.choice([LITERAL, PREFIXED]), 'Principal': principal(), 'Host': '*',
              'Operation': READ, 'PermissionType': chance.choice([DENY, ALLOW])}
             for resource in ['my group %2F', *(name() for _ in range(COUNT))]]
     quotas = [{'Entity': [{'EntityType': kind, 'EntityName': text} for kind, text in parts],

@@ -7,6 +7,7 @@ import subprocess
 from pathlib import Path
 
 import jvm
+import kafka_wire
 import logins
 from clusters import LISTENERS, SETTINGS, Real
 from confirm_rows import DENIED
@@ -48,6 +49,16 @@ class Team(Repository):
     def entries(self, path, *lines):
         self.put(path, json.dumps(acl_file(*lines)))
 
+    def stored_by_client(self, path, *lines):
+        """Adds entries that kafkafs would refuse, with a request of its own."""
+        operations, permissions = {'Read': 3, 'Create': 5, 'Alter': 7}, {'Deny': 2, 'Allow': 3}
+        creations = [{'ResourceType': 2, 'ResourceName': path.rsplit('/', 1)[1], 'ResourcePatternType': 3 if path.startswith(LITERAL) else 4,
+                      'Principal': principal, 'Host': host, 'Operation': operations[operation], 'PermissionType': permissions[permission]}
+                     for permission, operation, host, principal in map(str.split, lines)]
+        response = kafka_wire.Broker(int(self.c.address(1).rsplit(':', 1)[1])).ask('CreateAcls', 1, Creations=creations)
+        equal([result['ErrorCode'] for result in response['Results']], [0] * len(lines))
+        self.c.catch_up()
+
     def add_to_cluster(self, *lines):
         """Keeps the entries of other stories, and returns the previous text of the file."""
         before = (self.dir / 'access' / CLUSTER).read_text()
@@ -74,7 +85,8 @@ def team(c, name, *users, **options):
     delete(c, t.topic)
     for file, *entry in table(c.read('.state/tables/acls')):
         if file.startswith((t.literal, f'{PREFIXED}{name}')) or entry[-1] == f'User:{name}':
-            c.sh(f"echo '-{' '.join(entry)}' >>{file}")
+            removal = f"echo '-{' '.join(entry)}' >>{file}"
+            c.sh(f'XDG_STATE_HOME="$W" "$KAFKAFS" -o write,noguard --run {c.source} -- sh -c "{removal}"' if file == CLUSTER else removal)
 
 
 @story_on('kafka')
@@ -122,17 +134,18 @@ def a_network_matches_only_on_kafka_4_4(c):
     with team(c, 'subnet', 'subnet_bob', 'subnet_eve', 'subnet_far') as t:
         t.entries(t.literal, *(f'Allow Read * User:subnet_{user}' for user in ('bob', 'eve', 'far')),
                   'Deny Read 127.0.0.0/8 User:subnet_bob', 'Deny Read 127.0.0.1 User:subnet_eve', 'Deny Read 10.0.0.0/8 User:subnet_far')
+        if 'kafka4' not in c.traits:
+            find('the host ".*/8" matches no client: brokers before Kafka 4.4', t.run(2, '--diff').stderr)
+            t.stored_by_client(t.literal, 'Deny Read 127.0.0.0/8 User:subnet_bob', 'Deny Read 10.0.0.0/8 User:subnet_far')
         said = t.preview_and_apply()
         c.reads('subnet_far', t.topic, '100')
         c.shows(f'acls {t.topic}', ' '.join(f'subnet_{user}={word}' for user in ('bob', 'eve', 'far') for word in ('ALLOW', 'DENY')))
         c.reads('subnet_eve', t.topic, DENIED)
         in_part = f'User:subnet_bob is allowed Read from any host, but is in part still denied by {t.literal}'
         if 'kafka4' in c.traits:
-            lacks('matches no client', said)
             find(in_part, said)
             c.reads('subnet_bob', t.topic, DENIED)
         else:
-            find('the host "127.0.0.0/8" matches no client: brokers before Kafka 4.4', said)
             lacks(in_part, said)
             c.reads('subnet_bob', t.topic, '100')
 
@@ -140,7 +153,7 @@ def a_network_matches_only_on_kafka_4_4(c):
 def is_refused_whole(t, m, host, errno, reason):
     """A preview, --apply and the mount refuse the Deny's host, and Kafka does not get the Allow beside it."""
     lines, before = ('Allow Describe * User:kim', f'Deny Describe {host} User:kim'), t.c.ask('acls')
-    reason = f'Kafka refuses the host "{host}": {reason}'
+    reason = f'the host "{host}".*: {reason}'
     original = t.add_to_cluster(*lines)
     for command in '--diff', '--apply':
         find(reason, t.run(2, command, '-o', 'noguard').stderr)
@@ -206,6 +219,8 @@ def access_shows_what_clients_may_do(c):
         t.entries(t.literal, 'Allow Read * User:rights_app', 'Allow AlterConfigs 127.0.0.1 User:rights_app',
                   'Allow Alter 127.0.0.0/24 User:rights_near', 'Allow Read 10.0.0.0/8 User:rights_near',
                   'Allow Create 127.0.0.1 User:*')
+        t.stored_by_client(f'{PREFIXED}rights.t', 'Deny Create localhost User:rights_ops', 'Deny Read 127.0.0.0/8 User:rights_ops')
+        t.stored_by_client(t.literal, 'Allow Alter 127.0.0.0/24 User:rights_near', 'Allow Read 10.0.0.0/8 User:rights_near')
         t.preview_and_apply()
 
         def agrees():
@@ -230,14 +245,16 @@ def access_counts_the_entries_of_the_cluster(c):
     entries += [(f'{LITERAL}{topic}', f'Deny All * User:{user}') for user in on_cluster]
     c.full_topic(topic, '1,2')
     c.given(*(f'set-password {user} secret' for user in on_cluster))
-    errors = c.logged('errors', lambda: c.sh('mkdir -p kafka-acl/Cluster; ' + '; '.join(f"echo '{line}' >>{file}" for file, line in entries)))
+    with c.mounted_with('noguard'):
+        errors = c.logged('errors', lambda: c.sh('mkdir -p kafka-acl/Cluster; ' + '; '.join(f"echo '{line}' >>{file}" for file, line in entries)))
     equal('has no operation Delete' in errors, 'kraft' not in c.traits)
     c.catch_up()
     rows = table(c.read(f'.state/topics/{topic}/access'))
     of_kafka = allowed_by_kafka(c, topic, on_cluster, 'ClusterRights.java')
     equal({user: allowed_by_rows(rows, f'User:{user}') for user in on_cluster}, of_kafka)
     equal(list(of_kafka.values()), [set(), {'Create'}, {'Read'}, {'Read'}, {'Delete'} if 'kraft' in c.traits else set()])
-    c.sh('; '.join(f"echo '-{line}' >>{file}" for file, line in entries))
+    with c.mounted_with('noguard'):
+        c.sh('; '.join(f"echo '-{line}' >>{file}" for file, line in entries))
     if 'kraft' not in c.traits:
         delete(c, topic)
     c.shows(f'topics {topic}', 'none')

@@ -30,8 +30,8 @@ def a_held_line_has_the_warnings_of_its_write(c):
     c.catch_up()
     try:
         with previewing(c):
-            foretold(c, 'echo "Deny Read * user:eve" >> kafka-acl/Topic/foretold', 'matches nobody')
-            confirm(c, hold(c, 'echo "-Deny Read * user:eve" >> kafka-acl/Topic/foretold')[0])
+            foretold(c, 'echo "Deny Read * User:eve*" >> kafka-acl/Topic/foretold', 'matches nobody')
+            confirm(c, hold(c, 'echo "-Deny Read * User:eve*" >> kafka-acl/Topic/foretold')[0])
             c.shows('acls foretold', 'kim=ALLOW')
             foretold(c, 'echo "-Allow Read * User:kim" >> kafka-acl/Topic/foretold', 'opens the resource')
             c.shows('acls foretold', 'none')

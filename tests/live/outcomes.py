@@ -84,9 +84,9 @@ def doubtful_writes_succeed_with_a_warning(c):
     equal(c.warning(acl('doubt', host='10.0.0.1')), '')  # control
     find('WARN .*dropped: Allow Read 10.0.0.1 User:kim', c.warning(acl('doubt', 'User:lee')))
     find('WARN .*wildcard', c.warning(acl('doubt-*')))
-    find('WARN .*no name', c.warning(acl('doubt_name', 'User:')))
-    find('WARN .*spelled User', c.warning(acl('doubt_type', 'user:kim')))
-    find('WARN .*IP addresses', c.warning(acl('doubt_host', host='app.example')))
+    c.refused(acl('doubt_name', 'User:'), 'EINVAL', 'no name')
+    c.refused(acl('doubt_type', 'user:kim'), 'EINVAL', 'spelled User')
+    c.refused(acl('doubt_host', host='app.example'), 'EINVAL', 'IP addresses')
     c.sh(write_json({'partitions': 1, 'replication_factor': 2, 'config': {'min.insync.replicas': '2'}}, 'brokers/topics/placed_thin'))
     c.settle()
     find('WARN .*min.insync.replicas', c.warning(write_plan('placed_thin', [2])))

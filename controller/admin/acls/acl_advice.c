@@ -19,45 +19,72 @@ static void check_resource(const struct acl_resource *r, struct plan *plan)
         plan_warn(plan, "no topic can be called %s, so this ACL matches nothing", text_clip(r->name));
 }
 
-/* Returns whether the text lists several principals. A separator counts only if a known type follows, because one name
- * can have spaces, commas and colons: User:CN=a b,OU=c:d. */
-static bool has_second_principal(const char *principal)
+/* Returns whether the text lists several principals. A separator counts only if a known type follows and no backslash
+ * escapes it, because one name can have blanks, commas and colons: User:CN=a b,OU=c:d. */
+static bool has_second_principal(const char *principal, const char *separators)
 {
     size_t type_len = strcspn(principal, ":") + 1;
-    for (const char *at = principal + type_len; (at = strpbrk(at, " ,;"));) {
-        at++;
-        if (g_str_has_prefix(at, "User:") || g_str_has_prefix(at, "Group:") ||
-                g_ascii_strncasecmp(at, principal, type_len) == 0)
+    for (const char *at = principal + type_len; (at = strpbrk(at, separators)); at++) {
+        const char *next = at + 1 + (*at == ' ' ? 0 : strspn(at + 1, " "));
+        if (at[-1] != '\\' && (g_str_has_prefix(next, "User:") || g_str_has_prefix(next, "Group:") ||
+                                      g_ascii_strncasecmp(next, principal, type_len) == 0))
             return true;
     }
     return false;
 }
 
+static const char *why_principal_is_dead(const char *principal)
+{
+    if (!acl_is_principal(principal) || !strchr(principal, ':')[1])
+        return "it has no name";
+    if (g_ascii_strncasecmp(principal, "User:", 5) == 0 && !g_str_has_prefix(principal, "User:"))
+        return "the type is spelled User";
+    /* A value in a certificate's subject can have a blank before any text. */
+    if (has_second_principal(principal, strchr(principal, '=') ? ",;" : " ,;"))
+        return "Kafka reads this list as one name, so write an entry for each principal";
+    return NULL;
+}
+
+static char *why_host_is_dead(const char *host)
+{
+    if (acl_host_is_valid(host))
+        return NULL;
+    g_autofree char *spelled = acl_host_java_spelling(host);
+    if (spelled)
+        return g_strconcat("Kafka compares addresses as text, and spells this one ", spelled, NULL);
+    if (acl_host_is_network(host))
+        return g_strdup("it is not a network such as 10.0.0.0/8 or 2001:db8::/32");
+    return g_strdup(*host ? "Kafka compares IP addresses" : "it is empty. Write * for any host");
+}
+
+char *acl_why_dead(const struct acl *acl)
+{
+    const char *of_principal = why_principal_is_dead(acl->principal);
+    if (of_principal)
+        return g_strdup_printf("the principal \"%s\" matches nobody: %s", text_clip(acl->principal), of_principal);
+    g_autofree char *of_host = why_host_is_dead(acl->host);
+    return of_host ? g_strdup_printf("the host \"%s\" matches no client: %s", text_clip(acl->host), of_host) : NULL;
+}
+
+/* Warns of a principal that is possible, but unlikely. */
 static void check_principal(const char *principal, struct plan *plan)
 {
     const char *name = strchr(principal, ':') + 1;
     const char *why = NULL;
-    if (!*name)
-        why = "it has no name";
-    else if (g_ascii_strncasecmp(principal, "User:", 5) == 0 && !g_str_has_prefix(principal, "User:"))
-        why = "the type is spelled User";
-    else if (g_ascii_isspace(*principal) || g_ascii_isspace(*name) || g_ascii_isspace(name[strlen(name) - 1]))
+    if (g_ascii_isspace(*principal) || g_ascii_isspace(*name) || g_ascii_isspace(name[strlen(name) - 1]))
         why = "the blank is part of the name";
     else if (name[1] && g_str_has_suffix(name, "*"))
         why = "* is a wildcard only as the whole name";
+    else if (has_second_principal(principal, " "))
+        why = "Kafka reads it as one name";
     if (why)
-        plan_warn(plan, "the principal \"%s\" matches nobody: %s", text_clip(principal), why);
+        plan_warn(plan, "the principal \"%s\" probably matches nobody: %s", text_clip(principal), why);
     g_autofree char *subject = g_str_has_prefix(principal, "User:") ? likely_subject(name) : NULL;
     if (subject)
         plan_warn(plan,
                 "the principal \"%s\" probably matches nobody, because Kafka spells a certificate's subject without "
                 "these blanks: use \"User:%s\"",
                 text_clip(principal), subject);
-    if (has_second_principal(principal))
-        plan_warn(plan,
-                "\"%s\" is one principal, so the entry applies to none of those that it lists: write one entry for "
-                "each",
-                text_clip(principal));
 }
 
 /* Warns of an operation that Kafka does not check on this resource type. Brokers store any operation. */
@@ -70,19 +97,6 @@ static void check_operation(unsigned operations, int8_t operation, struct plan *
             plan, "this type of resource has no operation %s, only: All, %s", acl_operation_name(operation), supported);
 }
 
-/* Warns of a host that matches no client in any version of Kafka. */
-static void check_host(const char *host, struct plan *plan)
-{
-    if (acl_host_is_valid(host))
-        return;
-    g_autofree char *spelled = acl_host_java_spelling(host);
-    if (spelled)
-        plan_warn(plan, "the host \"%s\" matches no client: Kafka compares addresses as text, and spells this one %s",
-                text_clip(host), spelled);
-    else
-        plan_warn(plan, "the host \"%s\" matches no client: Kafka compares IP addresses", text_clip(host));
-}
-
 void acl_warn_of_unmatched(const struct dialect *d, const struct acl_resource *r, const GArray *before,
         const GArray *after, struct plan *plan)
 {
@@ -91,9 +105,8 @@ void acl_warn_of_unmatched(const struct dialect *d, const struct acl_resource *r
         if (acls_contain(before, acl))
             continue;
         check_resource(r, plan);
-        if (acl_is_principal(acl->principal))
+        if (!why_principal_is_dead(acl->principal))
             check_principal(acl->principal, plan);
-        check_host(acl->host, plan);
         check_operation(acl_operations_in(d, r->type), acl->operation, plan);
     }
 }

@@ -2,54 +2,87 @@
 
 #include <errno.h>
 #include <string.h>
+#include "controller/admin/acls/acl_advice.h"
+#include "controller/admin/acls/acl_review.h"
 #include "controller/admin/write.h"
+#include "controller/admin/writer.h"
+#include "controller/kafka/lookup.h"
 #include "controller/readers/acls.h"
 #include "fs/base/text.h"
 
-/* ---- hosts ---- */
+/* ---- new entries ---- */
 
-/* Returns why Kafka 4.4 refuses this host, which is empty or a network, or NULL if it accepts it. */
-static const char *why_kafka_refuses(const char *host, enum acl_networks networks)
-{
-    if (!*host)
-        return "it is empty. Write * for any host";
-    if (networks == NETWORKS_FROZEN)
-        return "a network needs metadata.version 4.4-IV1 or later";
-    return acl_host_is_valid(host) ? NULL : "it is not a network such as 10.0.0.0/8 or 2001:db8::/32";
-}
-
-static void check_host(const struct admin *a, const char *host, struct plan *plan)
+static bool refuse_network(const struct admin *a, const char *host, struct plan *plan)
 {
     const enum acl_networks networks = acls_read_networks(a->write->query);
-    if (networks == NETWORKS_UNKNOWN) {
+    if (networks == NETWORKS_UNKNOWN)
         plan_warn(plan, "no broker has told its version, so it is unknown whether the host \"%s\" matches any client",
                 text_clip(host));
-        return;
-    }
-    if (networks == NETWORKS_IGNORED) {
-        if (acl_host_is_valid(host))
-            plan_warn(plan,
-                    "the host \"%s\" matches no client: brokers before Kafka 4.4 know no networks, so write an entry "
-                    "for each address",
-                    text_clip(host));
-        return;
-    }
-    const char *why = why_kafka_refuses(host, networks);
-    /* A clone stores any entry, so there only a preview refuses it. */
-    if (why && (admin_kind(a).polled || a->write->review))
-        plan_refuse(plan, *host && networks == NETWORKS_FROZEN ? EOPNOTSUPP : EINVAL,
-                "nothing was changed, because Kafka refuses the host \"%s\": %s", text_clip(host), why);
-    else if (why)
-        plan_warn(plan, "Kafka would refuse the host \"%s\": %s", text_clip(host), why);
+    else if (networks == NETWORKS_IGNORED)
+        plan_refuse(plan, EINVAL,
+                "the host \"%s\" matches no client: brokers before Kafka 4.4 know no networks, so write an entry for "
+                "each address",
+                text_clip(host));
+    else if (networks == NETWORKS_FROZEN)
+        plan_refuse(plan, EOPNOTSUPP,
+                "Kafka refuses the host \"%s\": a network needs metadata.version 4.4-IV1 or later", text_clip(host));
+    return networks == NETWORKS_IGNORED || networks == NETWORKS_FROZEN;
 }
 
-void acl_check_hosts(const struct admin *a, const struct acl_file_change *change, struct plan *plan)
+bool acl_refuse_new_entry(const struct admin *a, const struct acl *acl, struct plan *plan)
 {
-    for (guint i = 0; i < change->after->len && plan->type != PLAN_REFUSE; i++) {
-        const struct acl *acl = &g_array_index(change->after, struct acl, i);
-        if ((!*acl->host || acl_host_is_network(acl->host)) && !acls_contain(change->before, acl))
-            check_host(a, acl->host, plan);
+    if (writer_refuse_overlong(acl->principal, "a principal", plan) ||
+            writer_refuse_overlong(acl->host, "a host", plan))
+        return true;
+    char *why = acl_why_dead(acl);
+    if (why)
+        plan_refuse_with(plan, EINVAL, why);
+    return why || (acl_host_is_network(acl->host) && refuse_network(a, acl->host, plan));
+}
+
+bool admin_refuse_new_acls(const struct admin *a, const struct acl_resource *r, const GArray *acls, struct plan *plan)
+{
+    /* A temporary file, such as F.new, can keep the entries of F, and a file that is put back has no new ones. */
+    const struct request *request = a->write->request;
+    const bool is_strict = a->strict && !(request && request->context == CONTEXT_RESTORATION);
+    g_autofree char *path = acl_path(r), *original = write_original_path(a);
+    g_autoptr(Bytes) stored = lookup_data(a->mirror, path), kept = original ? lookup_data(a->mirror, original) : NULL;
+    g_autoptr(GArray) before = acls_decode(stored), of_original = acls_decode(kept);
+    for (guint i = 0; i < acls->len; i++) {
+        const struct acl *acl = &g_array_index(acls, struct acl, i);
+        if (acls_contain(before, acl))
+            continue;
+        if (acl_has_wrong_cluster_name(r)) {
+            plan_refuse(plan, EINVAL, "invalid name for the cluster resource: use kafka-acl/Cluster/kafka-cluster");
+            return true;
+        }
+        if (is_strict && !acls_contain(of_original, acl) && acl_refuse_new_entry(a, acl, plan))
+            return true;
     }
+    return false;
+}
+
+/* ---- the resource Cluster ---- */
+
+const char *acl_how_locks_out(const struct admin *a, const struct acl *acl, bool adds, bool is_first)
+{
+    const unsigned vital = OPERATION_BIT(OPERATION_ALTER) | OPERATION_BIT(OPERATION_CLUSTER_ACTION);
+    if (adds == (acl->permission == ACL_DENY) && (acl_covered_operations(acl->operation, acl->permission) & vital))
+        return "removing or denying Alter, ClusterAction or All on the resource Cluster";
+    return is_first && !acl_cluster_denies_by_default(a) ? "the first entry of the resource Cluster" : NULL;
+}
+
+void acl_refuse_lockout(const struct admin *a, const struct acl_file_change *change, struct plan *plan)
+{
+    const GArray *sides[] = {change->before, change->after};
+    for (int adds = 0; adds < 2 && change->resource.type == ACL_RESOURCE_CLUSTER; adds++)
+        for (guint i = 0; i < sides[adds]->len; i++) {
+            const struct acl *acl = &g_array_index(sides[adds], struct acl, i);
+            const char *how =
+                    acls_contain(sides[!adds], acl) ? NULL : acl_how_locks_out(a, acl, adds, change->before->len == 0);
+            if (how)
+                plan_refuse(plan, EPERM, "%s" ACL_LOCKOUT, how);
+        }
 }
 
 /* ---- the principal of this connection ---- */

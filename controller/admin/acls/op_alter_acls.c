@@ -5,6 +5,7 @@
 #include "controller/admin/acls/acl_advice.h"
 #include "controller/admin/acls/acl_batch.h"
 #include "controller/admin/acls/acl_checks.h"
+#include "controller/admin/acls/acl_commands.h"
 #include "controller/admin/acls/acl_numbers.h"
 #include "controller/admin/acls/acl_review.h"
 #include "controller/admin/last_reads.h"
@@ -16,7 +17,8 @@
 #include "fs/base/text.h"
 #include "fs/tree/file_name.h"
 
-#define REMOVE "--remove --force"
+#define DROP_DENY "drop a Deny entry"
+#define DROP_LAST "drop the last entry, which opens the resource if allow.everyone.if.no.acl.found is set"
 
 struct acl_update {
     const struct alter_acls *op;
@@ -28,30 +30,6 @@ struct acl_update {
     bool has_numbers;       /* the cluster may list a name under a number (acl_numbers.h) */
     struct acl_step change; /* while requests are sent: all additions and removals; it borrows its arrays */
 };
-
-/* Adds to `to` the entries of `some` that are neither in `to` nor in `except`. `some` and `except` may be NULL. */
-static void add_except(GArray *to, const GArray *some, const GArray *except)
-{
-    for (guint i = 0; some && i < some->len; i++) {
-        const struct acl *acl = &g_array_index(some, struct acl, i);
-        if (!acls_contain(to, acl) && !acls_contain(except, acl))
-            acls_add(to, acl);
-    }
-}
-
-/* Returns the entries of `some` that `except` lacks. Those with the permission `first` come first, so that the caller
- * can add a Deny before an Allow, and remove it after. In the other order, the Allow would apply alone for a moment. */
-static GArray *difference(const GArray *some, const GArray *except, int8_t first)
-{
-    GArray *acls = acls_decode(NULL);
-    for (guint i = 0; i < some->len; i++) {
-        const struct acl *acl = &g_array_index(some, struct acl, i);
-        if (acl->permission == first && !acls_contain(except, acl))
-            acls_add(acls, acl);
-    }
-    add_except(acls, some, except);
-    return acls;
-}
 
 /* Returns whether `some` has an entry with this permission that `others` lacks. */
 static bool has_extra(const GArray *some, const GArray *others, int8_t permission)
@@ -68,101 +46,6 @@ static bool has_same_entries(const struct acl_update *u)
 {
     return u->before->len == u->after->len && !has_extra(u->after, u->before, ACL_ALLOW) &&
            !has_extra(u->after, u->before, ACL_DENY);
-}
-
-/* Returns a phrase that says how the dropped entries could let more clients in, or NULL if they cannot. */
-static const char *how_dropping_widens(const GArray *from, const GArray *to)
-{
-    if (has_extra(from, to, ACL_DENY))
-        return "drop a Deny entry";
-    if (from->len > 0 && to->len == 0)
-        return "drop the last entry, which opens the resource if allow.everyone.if.no.acl.found is set";
-    return NULL;
-}
-
-/* ---- Kafka's own commands ---- */
-
-static char *tool_command(struct mirror *m, const char *action, const struct acl_resource *r)
-{
-    static const char *const options[N_RESOURCE_TYPES] = {
-            NULL, NULL, "topic", "group", NULL, "transactional-id", "delegation-token", "user-principal"};
-    const struct dialect dialect = dialect_of(m);
-    g_autofree char *real = resource_real_name(&dialect, r->name);
-    g_autofree char *bootstrap = lookup_bootstrap_option(m), *name = text_shell_word(real);
-    g_autofree char *resource =
-            options[r->type] ? g_strdup_printf("--%s=%s", options[r->type], name) : g_strdup("--cluster");
-    return g_strdup_printf("kafka-acls.sh %s %s %s%s", bootstrap, action, resource,
-            r->pattern == PATTERN_PREFIXED ? " --resource-pattern-type=prefixed" : "");
-}
-
-static void append_commands(GString *out, const char *command, const GArray *acls)
-{
-    for (guint i = 0; i < acls->len; i++) {
-        const struct acl *acl = &g_array_index(acls, struct acl, i);
-        const char *kind = acl->permission == ACL_DENY ? "deny" : "allow";
-        g_autofree char *principal = text_shell_word(acl->principal), *host = text_shell_word(acl->host);
-        g_string_append_printf(out, "%s%s --%s-principal=%s --%s-host=%s --operation=%s", out->len > 0 ? " && " : "",
-                command, kind, principal, kind, host, acl_operation_name(acl->operation));
-    }
-}
-
-/* Returns the kafka-acls.sh commands for the change. They add first, so the resource never lacks entries in between. */
-static char *tool_commands(struct mirror *m, const struct acl_resource *r, const GArray *from, const GArray *to)
-{
-    g_autofree char *add = tool_command(m, "--add", r), *remove = tool_command(m, REMOVE, r);
-    GString *out = g_string_new(NULL);
-    g_autoptr(GArray) added = difference(to, from, ACL_DENY), removed = difference(from, to, ACL_ALLOW);
-    append_commands(out, add, added);
-    append_commands(out, remove, removed);
-    return g_string_free(out, FALSE);
-}
-
-/* ---- appended lines ---- */
-
-static bool is_plain_line(const char *entry)
-{
-    return g_regex_match_simple("^\\w+ \\w+ [!-~]+ \\w+:[ -\"$-~]*(?<! )\\z", entry, G_REGEX_RAW, 0);
-}
-
-/* Appends a shell word for each entry. Returns false if one does not fit a line. */
-static bool append_lines(GString *out, const char *sign, const GArray *acls)
-{
-    for (guint i = 0; i < acls->len; i++) {
-        const struct acl *acl = &g_array_index(acls, struct acl, i);
-        g_autofree char *entry = acl_line(acl), *line = g_strconcat(sign, entry, NULL), *word = text_shell_word(line);
-        if (!*acl->host || strchr(acl->host, ' ') || !is_plain_line(entry))
-            return false;
-        g_string_append_printf(out, " %s", word);
-    }
-    return true;
-}
-
-/* Returns the shell command that appends the difference as lines, additions first. Returns NULL if an entry cannot be
- * written as a line. */
-static char *line_command(const char *path, const GArray *from, const GArray *to)
-{
-    g_autoptr(GString) lines = g_string_new(NULL);
-    g_autofree char *word = name_shell_word(path + 1);
-    g_autoptr(GArray) added = difference(to, from, ACL_DENY), removed = difference(from, to, ACL_ALLOW);
-    bool possible = append_lines(lines, "", added) && append_lines(lines, "-", removed);
-    return possible ? g_strdup_printf("printf '%%s\\n'%s >> %s", lines->str, word) : NULL;
-}
-
-/* Returns the command that appends the change as lines, with Kafka's own commands in a comment. If lines cannot make
- * the change, it returns only Kafka's. */
-static char *lines_or_tool_command(const char *path, const struct bytes *stored, const GArray *to, const char *tool)
-{
-    g_autoptr(GArray) from = acls_decode(stored);
-    g_autofree char *lines = from->len > 0 && acls_are_all(from, stored) ? line_command(path, from, to) : NULL;
-    return lines ? g_strdup_printf("%s # or: %s", lines, tool) : g_strdup(tool);
-}
-
-char *admin_acl_removal_command(struct mirror *m, const struct acl_resource *r)
-{
-    g_autofree char *path = acl_path(r), *tool = tool_command(m, REMOVE, r);
-    g_autoptr(Bytes) stored = path ? lookup_data(m, path) : NULL;
-    g_autoptr(GArray) none = acls_decode(NULL);
-    return lines_or_tool_command(path, stored, none, tool);
 }
 
 /* Checks a write that adds or removes single entries, one in each line. Removing an entry that does not exist is an
@@ -210,8 +93,8 @@ static void assume_names(struct acl_update *u, struct plan *plan)
 static GArray *changed_entries(const struct acl_update *u)
 {
     GArray *changed = acls_decode(NULL);
-    add_except(changed, u->before, u->after);
-    add_except(changed, u->after, u->before);
+    acls_add_except(changed, u->before, u->after);
+    acls_add_except(changed, u->after, u->before);
     return changed;
 }
 
@@ -251,18 +134,99 @@ static void warn_of_reverts(const struct admin *a, const struct acl_update *u, s
         g_autofree char *line = g_strconcat(r->value ? "" : "-", r->key, NULL), *word = text_shell_word(line);
         g_autofree char *command = g_strdup_printf("printf '%%s\\n' %s >> %s", word, file);
         g_autofree char *what = g_strdup_printf("the entry \"%s\"", text_clip(r->key));
-        revert_warn(r, what, r->value ? "added" : "removed", is_plain_line(r->key) ? command : NULL, plan);
+        revert_warn(r, what, r->value ? "added" : "removed", acl_is_plain_line(r->key) ? command : NULL, plan);
     }
 }
 
-/* ---- the operation ---- */
+/* ---- undo ---- */
 
-/* Returns whether the write has given a resource without entries only Allow entries, and removing them is known not to
- * open the resource to everyone. */
-static bool is_revocable_first_grant(const struct admin *a, const struct acl_update *u)
+/* The undo of one write. It takes back each entry on its own, so that a step that stays a comment blocks no other. */
+struct entry_undo {
+    const struct admin *admin;
+    const struct acl_update *update;
+    GString *script;
+    guint n_entries;        /* how many entries the file has after the steps so far */
+    bool denies_by_default; /* it is known that the resource stays closed without entries */
+};
+
+static char *script_step(const struct acl_update *u, const struct acl *acl, bool restores)
 {
-    return u->before->len == 0 && u->after->len > 0 && !has_extra(u->after, u->before, ACL_DENY) &&
-           acl_cluster_denies_by_default(a);
+    g_autofree char *json = acl_encode(acl), *line = acl_line(acl), *file = name_encode_path(u->path + 1);
+    g_autofree char *document = g_strdup_printf("{\"version\":1,\"acls\":[%s]}", json);
+    g_autofree char *word = text_shell_word(restores ? document : line);
+    GString *step = g_string_new(NULL);
+    undo_require(step, restores ? "restore_acl" : "remove_acl", file, json);
+    g_string_append_printf(step, " %s\n", word);
+    return g_string_free(step, FALSE);
+}
+
+/* Returns whether the write makes it possible that the script removes the last entry. Only then are the brokers asked
+ * for their default, because a broker that hangs would delay the write. */
+static bool script_may_empty_file(const struct admin *a, const struct acl_update *u)
+{
+    if (u->after->len == 0 || (u->before->len > 0 && !has_extra(u->before, u->after, ACL_ALLOW)))
+        return false;
+    for (guint i = 0; i < u->after->len; i++) {
+        const struct acl *acl = &g_array_index(u->after, struct acl, i);
+        g_autofree char *step = script_step(u, acl, /* restores= */ false);
+        if (acl->permission == ACL_DENY || (acls_contain(u->before, acl) && !undo_script_mentions(a->undo, step)))
+            return false;
+    }
+    return true;
+}
+
+/* Returns why the script must not restore or remove the entry, or NULL. The caller frees the text. */
+static char *why_left_out(const struct entry_undo *e, const struct acl *acl, bool restores)
+{
+    __attribute__((cleanup(plan_clear))) struct plan plan = {.type = PLAN_TXN};
+    if (restores == (acl->permission == ACL_ALLOW))
+        return g_strdup(restores ? "it would add an Allow entry" : "it would " DROP_DENY);
+    const bool is_cluster = e->update->resource->type == ACL_RESOURCE_CLUSTER;
+    const char *how = is_cluster ? acl_how_locks_out(e->admin, acl, restores, e->n_entries == 0) : NULL;
+    if (how)
+        return g_strconcat(how, ACL_LOCKOUT, NULL);
+    if (!restores && e->n_entries == 1 && !e->denies_by_default)
+        return g_strdup("it would " DROP_LAST);
+    if (restores && acl_refuse_new_entry(e->admin, acl, &plan))
+        return g_steal_pointer(&plan.reason);
+    return restores || acl_fits_line(acl) ? NULL : g_strdup("the entry cannot be written as a line");
+}
+
+/* Returns the command that changes the entries `from` into `to`. It uses Kafka's tool if lines cannot do that. */
+static char *undo_command(const struct admin *a, const struct acl_update *u, const GArray *from, const GArray *to)
+{
+    g_autofree char *lines = acl_line_command(u->path, from, to);
+    g_autofree char *parent = acl_parent(u->resource->type, u->resource->pattern);
+    if (!lines)
+        return acl_tool_commands(a->mirror, u->resource, from, to);
+    /* On kafka://, a directory disappears with its last file. */
+    bool may_lack_parent = a->dialect.admin_api && u->after->len == 0 && u->resource->type != ACL_RESOURCE_TOPIC;
+    return may_lack_parent ? g_strdup_printf("mkdir -p %s && %s", parent + 1, lines) : g_steal_pointer(&lines);
+}
+
+/* Returns whether the script leaves out this change, so that taking back its reversal would give a state that existed
+ * neither before nor after this mount. --apply never reverses its own steps. */
+static bool script_leaves_out(const struct admin *a, const char *path, const GArray *from, const GArray *to)
+{
+    g_autofree char *command = a->write->is_step ? NULL : acl_line_command(path, from, to);
+    g_autofree char *comment = command ? undo_comment_line(command) : NULL;
+    return comment && undo_script_mentions(a->undo, comment + strlen("# "));
+}
+
+static void undo_entries(struct entry_undo *e, const GArray *acls, bool restores)
+{
+    for (guint i = 0; i < acls->len; i++) {
+        const struct acl *acl = &g_array_index(acls, struct acl, i);
+        g_autoptr(GArray) from = acls_decode(NULL), to = acls_decode(NULL);
+        acls_add(restores ? to : from, acl);
+        g_autofree char *why = why_left_out(e, acl, restores), *command = undo_command(e->admin, e->update, from, to);
+        if (!why && script_leaves_out(e->admin, e->update->path, to, from))
+            why = g_strdup("this write has itself taken back an earlier one, whose step is left out");
+        g_autofree char *lines = why ? undo_left_out(command, why) : script_step(e->update, acl, restores);
+        g_string_append(e->script, lines);
+        if (!why)
+            e->n_entries += restores ? 1 : -1;
+    }
 }
 
 static void record_entries(const struct acl_update *u, struct plan *plan)
@@ -282,39 +246,25 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
         undo_nothing(plan, "it was a temporary file");
         return;
     }
-    if (has_same_entries(u) && u->after->len > 0 && acls_are_all(u->listed, u->node.now))
+    if (!acls_are_all(u->listed, u->node.now))
+        undo_comment(plan, NULL, "the old value was not a valid list of ACLs");
+    if (has_same_entries(u))
         return;
     record_entries(u, plan);
     if (changes_named_principal(u)) {
-        g_autofree char *commands = line_command(u->path, u->after, u->before);
+        g_autofree char *commands = acl_line_command(u->path, u->after, u->before);
         undo_comment(plan, commands, "the cluster lists principals under numbers, so the old entries are not certain");
         return;
     }
-    g_autoptr(Bytes) old = acls_encode(&a->dialect, u->before), now = acls_encode(&a->dialect, u->after);
-    g_autofree char *line = g_strconcat(old->data, "\n", NULL), *file = name_encode_path(u->path + 1);
-    g_autoptr(GString) condition = g_string_new(NULL);
-    undo_require(condition, u->after->len > 0 ? "has_acls" : "lacks", file, u->after->len > 0 ? now->data : "acls");
-    const char *widens = how_dropping_widens(u->after, u->before);
-    if (widens) { /* Use other commands, because guard() would refuse a write of the whole old value. */
-        bool is_harmless = is_revocable_first_grant(a, u);
-        g_autofree char *lines = u->op->expected || is_harmless ? line_command(u->path, u->after, u->before) : NULL;
-        g_autofree char *tool = lines ? NULL : tool_commands(a->mirror, u->resource, u->after, u->before);
-        if (is_harmless && lines)
-            undo_step(plan, condition->str, lines);
-        else
-            undo_comment(plan, lines ? lines : tool, "it would %s", widens);
-        return;
-    }
-    g_autofree char *command = undo_write_command(line, strlen(line), ">", file);
-    if (a->dialect.admin_api && u->after->len == 0 && u->resource->type != ACL_RESOURCE_TOPIC) {
-        /* The undo must create the directory, which disappears with its last file. */
-        g_autofree char *parent = acl_parent(u->resource->type, u->resource->pattern), *write = command;
-        command = g_strdup_printf("mkdir -p %s && %s", parent + 1, write);
-    }
-    if (has_extra(u->before, u->after, ACL_ALLOW))
-        undo_comment(plan, command, "it would add an Allow entry");
-    else
-        undo_step(plan, condition->str, command);
+    const bool denies = script_may_empty_file(a, u) && acl_cluster_denies_by_default(a);
+    g_autoptr(GString) script = g_string_new(denies ? "denies_by_default=1\n" : "");
+    struct entry_undo e = {a, u, script, u->after->len, denies};
+    g_autoptr(GArray) removed = acls_difference(u->before, u->after, ACL_DENY);
+    g_autoptr(GArray) added = acls_difference(u->after, u->before, ACL_ALLOW);
+    undo_entries(&e, removed, /* restores= */ true);
+    undo_entries(&e, added, /* restores= */ false);
+    g_autofree char *command = undo_command(a, u, u->after, u->before);
+    undo_add(plan, command, script->str);
 }
 
 void acl_add_undo(const struct admin *a, const struct acl_step *step, struct plan *plan)
@@ -329,19 +279,7 @@ void acl_add_undo(const struct admin *a, const struct acl_step *step, struct pla
     undo(a, &u, plan);
 }
 
-bool admin_refuse_acl_resource(
-        const struct admin *a, const struct acl_resource *r, const GArray *acls, struct plan *plan)
-{
-    if (!acl_has_wrong_cluster_name(r))
-        return false;
-    g_autofree char *path = acl_path(r);
-    g_autoptr(Bytes) stored = lookup_data(a->mirror, path);
-    g_autoptr(GArray) before = acls_decode(stored);
-    bool adds = has_extra(acls, before, ACL_ALLOW) || has_extra(acls, before, ACL_DENY);
-    if (adds)
-        plan_refuse(plan, EINVAL, "invalid name for the cluster resource: use kafka-acl/Cluster/kafka-cluster");
-    return adds;
-}
+/* ---- the operation ---- */
 
 static struct acl_file_change change_of(const struct acl_update *u)
 {
@@ -365,9 +303,9 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     if (u->has_numbers)
         assume_names(u, plan);
     u->after = acls_decode(NULL);
-    add_except(u->after, u->op->replace ? NULL : u->before, u->op->remove);
-    add_except(u->after, u->op->add, NULL);
-    if (admin_refuse_acl_resource(a, u->resource, u->after, plan))
+    acls_add_except(u->after, u->op->replace ? NULL : u->before, u->op->remove);
+    acls_add_except(u->after, u->op->add, NULL);
+    if (admin_refuse_new_acls(a, u->resource, u->after, plan))
         return;
     if (u->op->expected)
         check_single_entry_changes(u, plan);
@@ -383,12 +321,8 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     warn_of_reverts(a, u, plan);
     if (!u->op->expected && !review_is_preview(a->write->review)) /* A preview already lists dropped entries. */
         acl_warn_of_dropped(u->before, u->after, plan);
-    for (guint i = 0; i < u->after->len; i++) {
-        const struct acl *acl = &g_array_index(u->after, struct acl, i);
-        if (!acls_contain(u->before, acl) && !writer_refuse_overlong(acl->principal, "a principal", plan))
-            writer_refuse_overlong(acl->host, "a host", plan);
-    }
-    acl_check_hosts(a, &change, plan);
+    if (a->write->is_guarded) /* This guard also applies to --diff and --apply, which skip guard(). */
+        acl_refuse_lockout(a, &change, plan);
 }
 
 static void guard(const struct admin *a, void *state, struct plan *plan)
@@ -396,11 +330,11 @@ static void guard(const struct admin *a, void *state, struct plan *plan)
     const struct acl_update *u = state;
     if (u->op->expected) /* Skip a write of single entries, which drops none by accident or from a stale read. */
         return;
-    const char *widens = u->op->temporary ? NULL : how_dropping_widens(u->before, u->after);
-    if (widens) {
-        g_autofree char *commands = tool_commands(a->mirror, u->resource, u->before, u->after);
-        g_autofree char *advice = lines_or_tool_command(u->path, u->node.now, u->after, commands);
-        plan_refuse(plan, EPERM, "this would %s. If you mean that: %s", widens, advice);
+    const bool drops_deny = has_extra(u->before, u->after, ACL_DENY);
+    if (!u->op->temporary && (drops_deny || (u->before->len > 0 && u->after->len == 0))) {
+        g_autofree char *commands = acl_tool_commands(a->mirror, u->resource, u->before, u->after);
+        g_autofree char *advice = acl_lines_or_tool_command(u->path, u->node.now, u->after, commands);
+        plan_refuse(plan, EPERM, "this would %s. If you mean that: %s", drops_deny ? DROP_DENY : DROP_LAST, advice);
     } else if (!bytes_equal(u->node.shown, u->node.now)) {
         plan_refuse(plan, EBUSY, "another client has changed these ACLs since the last poll: read the file again");
     }
@@ -511,12 +445,12 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
     struct acl_update *u = state;
     struct record *record = plan->record;
     g_autoptr(GArray) added = acls_decode(NULL), changed = changed_entries(u);
-    add_except(added, u->after, u->before);
+    acls_add_except(added, u->after, u->before);
     u->change = (struct acl_step){.resource = *u->resource, .before = u->listed, .after = u->after, .entries = changed};
     note_own_write(a, u, plan);
     bool lacks_deny = send_step(a, u->change, added, /* removes= */ false, plan);
     if (plan->type == PLAN_REFUSE) /* The old entries stay. */
-        add_except(u->after, u->before, NULL);
+        acls_add_except(u->after, u->before, NULL);
     else
         delete_acls(a, u, added, plan);
     /* Wait even if everything was taken back, because a poll may have seen the entries in the meantime. */

@@ -12,7 +12,7 @@
 #define LEFT_OUT(why) "# not undone: " why "\n*"
 #define MOVE_BACK(partition, from, to)                                                                                 \
     "if has brokers/topics/one/.data " ID_A " && target one " partition " '" from "'\nthen move one " partition        \
-    " '" to "'\nelse skipped one-" partition "\nfi\n"
+    " '" to "'\nelse target one " partition " '" to "' || skipped one-" partition "\nfi\n"
 #define REASSIGN "reassign \"$late_throttle\" \"$late_max_moves\"\n\nreport_throttle\n"
 
 struct operation_case {
@@ -60,8 +60,9 @@ static const struct operation_case operations[] = {
                         {&DeleteAclsRequest_message, "{'FilterResults':[{'ErrorCode':$1}]}"}},
                 {{"/kafka-acl/Topic/one", .data = ACLS(ACL("alice") "," ACL("bob"))},
                         {"/kafka-acl/Topic/one", .data = ACLS(ACL("bob"))}},
-                .undo = LEFT_OUT("it would add an Allow entry\n# echo *User:alice* > kafka-acl/Topic/one"),
-                .undo_of_first = "if has_acls kafka-acl/Topic/one *User:alice*User:bob*\nthen echo *User:alice*\nfi\n"},
+                .undo = "*" LEFT_OUT(
+                        "it would add an Allow entry\n# printf *User:alice* >> kafka-acl/Topic/one") "*User:bob*",
+                .undo_of_first = "remove_acl kafka-acl/Topic/one *User:bob*User:bob'\n"},
         {"reassign", REQ_CREATE, REASSIGN_PARTITIONS,
                 "{'version':1,'partitions':[{'topic':'one','partition':0,'replicas':[1,3]},"
                 "{'topic':'one','partition':1,'replicas':[2,3]}]}",

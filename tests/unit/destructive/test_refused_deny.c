@@ -293,7 +293,7 @@ static void test_the_deny_stays_while_the_allow_does(void **state)
     fake.after = keep_the_allow;
     assert_result(append_to_topic(), EINVAL, TOPIC_CREATION "DeleteAcls [" OF_TOPIC("ann", "3") "]\n");
     assert_contains(fs_errors(), "remain in effect: Deny Read * User:eve, Allow Read * User:ann");
-    assert_contains(fs_read("/.state/undo"), "'-Allow Read * User:ann' '-Deny Read * User:eve'");
+    assert_contains(fs_events(), "'-Allow Read * User:ann' '-Deny Read * User:eve'");
 }
 
 static bool has_shown_entries;

@@ -40,12 +40,12 @@ static int setup(void **state)
     return 0;
 }
 
-static void test_old_brokers_store_a_network_and_ignore_it(void **state)
+static void test_old_brokers_ignore_a_network_so_a_new_one_is_refused(void **state)
 {
     run_versions(KAFKA_4_3, KAFKA_4_3);
+    add_acl("orders", PATTERN_LITERAL, "192.0.2.0/24", ACL_DENY);
     fake_mount(MOUNT_WRITE);
-    assert_sends(fs_append(ORDERS, NETWORK), SENDS_NETWORK);
-    assert_contains(fs_errors(), "matches no client: brokers before Kafka 4.4");
+    assert_refused(fs_append(ORDERS, NETWORK), EINVAL, "matches no client: brokers before Kafka 4.4");
     assert_string_equal(fs_read(ACCESS), "kafka-acl/Topic/orders Allow Read * User:bob\n"
                                          "kafka-acl/Topic/orders Allow Describe * User:bob\n");
 }
@@ -123,7 +123,7 @@ static void test_a_deny_for_all_warns_if_the_own_principal_is_unknown(void **sta
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-            FAKE_TEST(test_old_brokers_store_a_network_and_ignore_it),
+            FAKE_TEST(test_old_brokers_ignore_a_network_so_a_new_one_is_refused),
             FAKE_TEST(test_new_brokers_match_a_stored_network_before_the_metadata_allows_a_new_one),
             FAKE_TEST(test_an_upgrade_counts_before_the_next_poll),
             FAKE_TEST(test_a_host_that_kafka_refuses_is_not_held),

@@ -262,7 +262,7 @@ static void test_acls(void **state)
     check(REQ_SET, path, ACLS(ACL("b", "Deny")), "set *acl_changes_# Topic:t *# not undone: it would add an Allow*");
     node(path, ACLS(ACL("a", "Allow")), 1, 0);
     guarded(REQ_SET, path, ACLS(""), "EPERM: *last entry*");
-    check(REQ_SET, path, ACLS(ACL("a", "Allow") "," ACL("b", "Allow")), "set *\nif has_acls kafka-acl/Topic/t *");
+    check(REQ_SET, path, ACLS(ACL("a", "Allow") "," ACL("b", "Allow")), "set *\nremove_acl kafka-acl/Topic/t *User:b*");
     check(REQ_UNLINK, path, NULL, "EPERM: *kafka-acls.sh --bootstrap-server h:9092 --remove --force --topic=t");
 }
 
@@ -332,7 +332,7 @@ static void test_writes_without_effect(void **state)
     check(REQ_APPEND, "/config/brokers/1", "retention.ms=-1\n", "EINVAL: *no effect*");
     check(REQ_APPEND, "/config/brokers/1", "log.retention.mss=-1\n", "create * | Kafka has no broker key *");
     check(REQ_CREATE, "/kafka-acl/Cluster/mine", ACLS(ACL("a", "Deny")), "EINVAL: *kafka-cluster");
-    check(REQ_CREATE, "/kafka-acl/Cluster/kafka-cluster", ACLS(ACL("a", "Deny")), "create *");
+    guarded(REQ_CREATE, "/kafka-acl/Cluster/kafka-cluster", ACLS(ACL("a", "Deny")), "EPERM: the first entry *");
     check_request((struct request){.type = REQ_MKDIR, T "empty/partitions/1", .context = CONTEXT_COPY, .mode = 0777},
             NULL, "EINVAL: *out of order*");
 }
