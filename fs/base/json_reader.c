@@ -7,7 +7,7 @@
 #include <yajl/yajl_parse.h>
 #include "fs/base/text.h"
 
-enum { KAFKA_MAX_DEPTH = 1000, EXACT_DIGITS = 15, ESCAPE_LEN = sizeof "\\uD800" - 1 };
+enum { KAFKA_MAX_DEPTH = 1000, EXACT_DIGITS = 15, ESCAPE_LEN = sizeof "\\uD800" - 1, LONG_TOKEN = 1024 };
 
 /* cJSON_Delete() frees this like one of its own items. */
 struct item {
@@ -21,12 +21,16 @@ struct json_reader {
     bool keeps_tree;
     const char *text;
     size_t len;
+    char *patched;   /* This copy of the text replaces it after an unpaired surrogate. */
+    size_t valid;    /* The text is UTF-8 up to here. */
+    bool in_string;  /* `screened` is inside a string. */
     size_t screened; /* screen() has looked at the text up to here. */
     size_t fed;      /* yajl has got the text up to here. */
     size_t next;     /* yajl has reported the tokens up to here. */
     char separator;  /* This colon or comma may follow at `next`. */
     bool is_muted;   /* yajl is reading tokens that the text does not have. */
     GPtrArray *open; /* These are the containers that have not ended, with the innermost last. */
+    unsigned n_values;
     cJSON *root;
     cJSON *member; /* This has its key, and waits for its value. */
     bool is_complete;
@@ -132,6 +136,10 @@ static cJSON *item_of_token(struct json_reader *r)
         return NULL;
     if (r->member)
         return g_steal_pointer(&r->member);
+    if (++r->n_values > JSON_MAX_VALUES) {
+        fail(r, offset, "a document may have at most %d values", JSON_MAX_VALUES);
+        return NULL;
+    }
     struct item *item = cJSON_malloc(sizeof *item);
     *item = (struct item){.offset = offset};
     if (r->root)
@@ -334,12 +342,14 @@ static size_t screen_escape(struct json_reader *r, size_t at)
     int range = surrogate_range(r, at);
     if (range == 0xD800 && surrogate_range(r, at + ESCAPE_LEN) == 0xDC00)
         return 2 * ESCAPE_LEN;
-    if (range == 0xD800 || range == 0xDC00) {
+    if (range != 0xD800 && range != 0xDC00)
+        return 2;
+    if (r->flags & JSON_AS_KAFKA) {
+        r->text = r->patched = r->patched ?: g_memdup2(r->text, r->len);
+        memcpy(r->patched + at, "\\uFFFD", ESCAPE_LEN);
+    } else {
         feed_up_to(r, at + 1);
-        if (r->flags & JSON_AS_KAFKA)
-            feed_as(r, "uFFFD", ESCAPE_LEN - 1);
-        else
-            fail(r, at, "unpaired UTF-16 surrogate");
+        fail(r, at, "unpaired UTF-16 surrogate");
     }
     return 2;
 }
@@ -349,29 +359,35 @@ static bool is_cut_character(const char *text, size_t len)
     return g_utf8_get_char_validated(text, (gssize)len) == (gunichar)-2 && !memchr(text, '\0', len);
 }
 
-/* Feeds the new text to yajl, and handles on the way what yajl would get wrong. */
+/* Feeds the new text to yajl, and handles on the way what yajl would get wrong. yajl reads an unfinished token again
+ * from its start with each piece. To stay linear, it gets no piece of a long token before one that may end it. */
 static void screen(struct json_reader *r, bool is_whole)
 {
     const char *invalid = r->text + r->len;
     if (!(r->flags & JSON_ANY_BYTES))
-        g_utf8_validate_len(r->text + r->fed, r->len - r->fed, &invalid);
-    size_t end = (size_t)(invalid - r->text);
+        g_utf8_validate_len(r->text + r->valid, r->len - r->valid, &invalid);
+    size_t end = r->valid = (size_t)(invalid - r->text);
     size_t at = r->screened;
-    if (!(r->flags & (JSON_OBJECT_COMMA | JSON_ARRAY_COMMA)) && at < end && !memchr(r->text + at, '\\', end - at))
+    bool can_go_on = end == r->len || (!is_whole && is_cut_character(invalid, r->len - end));
+    bool must_feed = is_whole || !can_go_on || r->fed < next_token(r) + LONG_TOKEN;
+    if (is_whole && !(r->flags & (JSON_OBJECT_COMMA | JSON_ARRAY_COMMA)) && at < end && !memchr(r->text, '\\', end))
         at = end; /* Most texts have nothing to handle. */
     for (size_t step = 1; at < end && step > 0; at += step) {
-        char c = r->text[at];
+        guchar c = (guchar)r->text[at];
         step = c == '\\' ? screen_escape(r, at) : 1;
-        if ((c == '}' && r->flags & JSON_OBJECT_COMMA) || (c == ']' && r->flags & JSON_ARRAY_COMMA))
+        must_feed |= r->in_string ? c == '"' || c < ' ' : !g_ascii_isdigit(c);
+        r->in_string ^= c == '"';
+        if (!r->in_string && ((c == '}' && r->flags & JSON_OBJECT_COMMA) || (c == ']' && r->flags & JSON_ARRAY_COMMA)))
             pass_last_comma(r, at);
     }
     r->screened = at;
-    feed_up_to(r, end);
+    if (must_feed)
+        feed_up_to(r, end);
     /* yajl does not report a token after the value before that token has ended. */
     if (r->is_complete && next_token(r) < end)
         fail_at_token(r);
-    if (end < r->len && (is_whole || r->is_complete || !is_cut_character(invalid, r->len - end)))
-        fail(r, end, *invalid == '\0' ? "a NUL byte" : "not UTF-8");
+    if (end < r->len && (r->is_complete || !can_go_on))
+        fail(r, end, r->text[end] == '\0' ? "a NUL byte" : "not UTF-8");
 }
 
 /* ---- the two ways to read ---- */
@@ -401,6 +417,7 @@ void json_reader_free(struct json_reader *r)
     g_ptr_array_unref(r->open);
     cJSON_Delete(r->root);
     g_free(r->why);
+    g_free(r->patched);
     g_free(r);
 }
 

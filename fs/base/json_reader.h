@@ -9,6 +9,8 @@
 #include <stddef.h>
 
 #define JSON_MAX_DEPTH 64
+/* A value takes up to 150 bytes in the tree, but only two in the text. 32 MiB of topics have 2,200,000 values. */
+#define JSON_MAX_VALUES 3000000
 
 enum json_flags {
     JSON_NUL = 1,          /* \u0000 is allowed, and is read as TEXT_NUL. */
@@ -38,7 +40,8 @@ enum verdict {
     VERDICT_IMPOSSIBLE, /* No further text can make it a document. */
 };
 
-/* Checks a text that grows. It keeps no tree, so it leaves duplicate keys to json_read(). */
+/* Checks a text that grows. It keeps no tree, so it leaves duplicate keys to json_read(). In a string of more than
+ * 1 KiB, it may find a wrong escape only at the closing quote. */
 struct json_reader;
 
 struct json_reader *json_reader_new(unsigned flags);

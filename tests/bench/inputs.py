@@ -143,10 +143,19 @@ def spaces_before_config(run, d, n):
     return written(run, d, '/config/brokers/1', ' \t\r\n' * (n // 4) + 'my.plugin.k=1\n', piece=4096)
 
 
+def long_string(run, d, n):
+    return written(run, d, '/.state/admin/topics', '{"topics":{"' + '}' * n, piece=4096)
+
+
+def long_number(run, d, n):
+    return written(run, d, '/.state/admin/topics', '{"version":' + '1' * n, piece=4096)
+
+
 # the larger size, in znodes, lines, entries or bytes
 KINDS = [(snapshot, 500000), (transaction_log, 500000), (metadata_log, 500000), (dump, 500000),
          (load, 500000), (broker_file, 200000), (jaas_config, 500000), (ignore_file, 200000), (lines, 40000),
-         (lines_through_cat, 40000), (plan, 20000), (spaces_before_topics, 30000000), (spaces_before_config, 900000)]
+         (lines_through_cat, 40000), (plan, 20000), (spaces_before_topics, 30000000), (spaces_before_config, 900000),
+         (long_string, 30000000), (long_number, 30000000)]
 
 
 def bench(run):

@@ -94,6 +94,39 @@ static void test_depth(void **state)
 }
 
 /* Each prefix of a document is a prefix, and only the whole is complete. */
+static void test_long_tokens(void **state)
+{
+    static const struct {
+        const char *begin, *piece, *end;
+        enum verdict verdict;
+    } rows[] = {{"{\"a\":{\"b\":\"", "}", "\",}}", VERDICT_COMPLETE}, {"{\"", "\\\"]", "\":1}", VERDICT_COMPLETE},
+            {"[\"", "\\ud83d\\ude00é", "\"]", VERDICT_COMPLETE}, {"[0.", "1", "]", VERDICT_COMPLETE},
+            {"[\"", "}", "", VERDICT_PREFIX}, {"[\"", "a", "\n", VERDICT_IMPOSSIBLE},
+            {"[\"", "a", "\\x\"", VERDICT_IMPOSSIBLE}, {"[\"", "a", "\xff", VERDICT_IMPOSSIBLE},
+            {"[0.", "1", "x", VERDICT_IMPOSSIBLE}};
+    for (size_t i = 0; i < G_N_ELEMENTS(rows); i++) {
+        g_autoptr(GString) text = g_string_new(rows[i].begin);
+        while (text->len < 5000)
+            g_string_append(text, rows[i].piece);
+        g_string_append(text, rows[i].end);
+        assert_int_equal(check_with(text->str, text->len, JSON_OBJECT_COMMA | JSON_ARRAY_COMMA), rows[i].verdict);
+    }
+}
+
+static void test_number_of_values(void **state)
+{
+    g_autoptr(GString) text = g_string_new("[");
+    g_autofree char *why = NULL;
+    struct json_reader *r = json_reader_new(0);
+    for (int i = 1; i < JSON_MAX_VALUES; i++)
+        g_string_append(text, "1,");
+    assert_int_equal(json_reader_check(r, text->str, text->len, NULL), VERDICT_PREFIX);
+    g_string_append(text, "1,");
+    assert_int_equal(json_reader_check(r, text->str, text->len, &why), VERDICT_IMPOSSIBLE);
+    assert_non_null(strstr(why, "at most 3000000 values"));
+    json_reader_free(r);
+}
+
 static void test_every_prefix(void **state)
 {
     const char *text =
@@ -294,6 +327,8 @@ int main(void)
             cmocka_unit_test(test_verdicts),
             cmocka_unit_test(test_last_comma_agrees_with_the_parser),
             cmocka_unit_test(test_depth),
+            cmocka_unit_test(test_long_tokens),
+            cmocka_unit_test(test_number_of_values),
             cmocka_unit_test(test_every_prefix),
             cmocka_unit_test(test_writes),
             cmocka_unit_test(test_limits),
