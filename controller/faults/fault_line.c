@@ -4,6 +4,7 @@
 #include <string.h>
 #include "controller/config/nearest.h"
 #include "controller/kafka/json.h"
+#include "controller/kafka/znodes.h"
 #include "controller/readers/fields.h"
 #include "fs/base/text.h"
 
@@ -81,15 +82,35 @@ static bool parse_error(const char *text, enum kafka_error *ret, char **ret_why)
     return i >= 0 && (*ret != KERR_NONE || json_fail(ret_why, "NONE is not an error"));
 }
 
+/* Builds a name with one character for each element of the pattern, and returns whether a topic can have it. */
+static bool can_match_topic(const char *pattern)
+{
+    /* The matches are a bracket expression, an escaped character, or any other character. */
+    g_auto(GStrv) elements = g_regex_split_simple(
+            "(\\[[!^]?+\\]?+(?:\\[:\\w+:\\]|\\\\.|[^]])*+\\]|\\\\?.)", pattern, G_REGEX_RAW | G_REGEX_DOTALL, 0);
+    g_autoptr(GString) name = g_string_new(NULL);
+    bool has_star = false;
+    for (char **element = elements; *element; element++) {
+        const char *c = G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS "_-.";
+        while (**element && *c && fnmatch(*element, (char[]){*c, '\0'}, 0) != 0)
+            c++;
+        has_star |= **element == '*';
+        if (**element && **element != '*')
+            g_string_append_c(name, *c ?: '/');
+    }
+    return !topic_name_why_bad(name->str) || (has_star && !topic_name_why_bad(g_string_append_c(name, 'a')->str));
+}
+
 static bool parse_pattern(const char *text, enum word word, char **ret, char **ret_why)
 {
-    /* These are attempts at a list or at quoting, which no topic would match. */
-    if (word == TOPIC && strpbrk(text, ",|{\"'"))
-        return json_fail(ret_why, "topic= takes one shell pattern without quotes: write a line for each pattern");
+    if (g_regex_match_simple("\"|'|\u2018|\u2019|\u201C|\u201D", text, G_REGEX_RAW, 0))
+        return json_fail(ret_why, "%s takes a shell pattern without quotes, with %%20 for a space", words[word]);
     *ret = decode_percent(text);
-    return (*ret && **ret) ||
-           json_fail(
-                   ret_why, "%s takes a shell pattern, with %%20 for a space, %%23 for # and %%25 for %%", words[word]);
+    if (!*ret || !**ret || strchr(text, '#'))
+        return json_fail(
+                ret_why, "%s takes a shell pattern, with %%20 for a space, %%23 for # and %%25 for %%", words[word]);
+    return word != TOPIC || can_match_topic(*ret) ||
+           json_fail(ret_why, "no topic's name can match. For a list, write a line for each pattern");
 }
 
 /* Adds the word to the line, and its bit to `*seen`. */
@@ -149,15 +170,19 @@ static bool can_act(const FaultLine *line, const GArray *served, char **ret_why)
                                                               line->request);
 }
 
+static bool fits(size_t len, char **ret_why)
+{
+    return len <= MAX_LINE_BYTES || json_fail(ret_why, "a line may have at most %d bytes", MAX_LINE_BYTES);
+}
+
 FaultLine *fault_line_parse(const char *text, const GArray *served, char **ret_why)
 {
     g_autoptr(FaultLine) line = g_atomic_rc_box_new0(FaultLine);
-    g_autofree char *copy = g_strstrip(g_strndup(text, strcspn(text, "#")));
+    g_autofree char *copy = g_strstrip(g_strdup(text));
     g_autoptr(GString) joined = g_string_new(NULL);
     char *rest = copy;
     unsigned seen = 0;
-    bool is_good =
-            strlen(copy) <= MAX_LINE_BYTES || json_fail(ret_why, "a line may have at most %d bytes", MAX_LINE_BYTES);
+    bool is_good = fits(strlen(copy), ret_why);
     line->broker = -1;
     line->request = g_strdup(strsep(&rest, " \t"));
     if (is_good && strcmp(line->request, ANY_REQUEST) != 0)
@@ -166,8 +191,8 @@ FaultLine *fault_line_parse(const char *text, const GArray *served, char **ret_w
                           ret_why) >= 0;
     for (const char *word; is_good && (word = strsep(&rest, " \t"));)
         if (*word) {
-            g_string_append_printf(joined, " %s", word);
-            is_good = parse_word(line, word, &seen, ret_why);
+            append_encoded(g_string_append_c(joined, ' '), word, "");
+            is_good = fits(strlen(line->request) + joined->len, ret_why) && parse_word(line, word, &seen, ret_why);
         }
     line->text = g_strconcat(line->request, joined->str, NULL);
     is_good = is_good && ((seen & 1) || json_fail(ret_why, "the line has no effect: add " EFFECTS));

@@ -145,15 +145,25 @@ void faults_print(struct faults *f, GString *out)
     pthread_mutex_unlock(&f->lock);
 }
 
-static bool parse_lines(
-        const struct faults *f, const char *text, const struct brokers_port *brokers, GArray *written, char **ret_why)
+/* The line `none` sets `*replaces`, and drops the lines before it. */
+static bool parse_lines(const struct faults *f, const char *text, const struct brokers_port *brokers, GArray *written,
+        bool *replaces, char **ret_why)
 {
     g_autofree char *copy = g_strdup(text);
     for (char *rest = copy, *line; (line = strsep(&rest, "\n"));) {
         struct counted_line c = {.was_read = strstr(line, HITS) != NULL};
         g_autofree char *why = NULL;
-        line[strcspn(line, "#")] = '\0';
-        if (!*g_strstrip(line) || strcmp(line, "none") == 0)
+        for (char *hash = line; (hash = strchr(hash, '#')); hash++)
+            if (hash == line || g_ascii_isspace(hash[-1])) {
+                *hash = '\0';
+                break;
+            }
+        if (strcmp(g_strstrip(line), "none") == 0) {
+            *replaces = true;
+            g_array_set_size(written, 0);
+            continue;
+        }
+        if (!*line)
             continue;
         c.removes = *line == '-';
         c.line = fault_line_parse(line + c.removes, f->served, &why);
@@ -203,7 +213,7 @@ static bool apply_line(const struct counted_line *written, GArray *lines, GArray
 bool faults_write(struct faults *f, const char *text, bool replaces, const struct brokers_port *brokers, char **ret_why)
 {
     g_autoptr(GArray) written = lines_new(), lines = lines_new(), replaced = lines_new();
-    bool is_good = parse_lines(f, text, brokers, written, ret_why);
+    bool is_good = parse_lines(f, text, brokers, written, &replaces, ret_why);
     pthread_mutex_lock(&f->lock);
     g_array_append_vals(replaces ? replaced : lines, f->lines->data, f->lines->len);
     for (guint i = 0; i < f->lines->len; i++)

@@ -29,7 +29,6 @@ bad() {
     add 'DeleteTopics  error=NOT_CONTROLLER	topic=pay*   # a comment'
     add '# only a comment'
     add '* delay=50ms applied broker=2 client=my%20tool after=0 count=3'
-    add none
     is "$(<"$F")" 'DeleteTopics error=NOT_CONTROLLER topic=pay* # hits 0
 * delay=50ms applied broker=2 client=my%20tool after=0 count=3 # hits 0'
     add "-$(tail -n 1 "$F")"
@@ -41,6 +40,40 @@ bad() {
     add '-Metadata hold'
     holds 'Metadata hold'
     echo none >"$F"
+    holds
+}
+
+@test "none removes all earlier lines, also with >>" {
+    add 'Metadata hold'
+    add none
+    holds
+    add 'Metadata hold'
+    cat <<<$'ListGroups drop\nnone # all\nDeleteTopics drop' >>"$F"
+    holds 'DeleteTopics drop'
+    refused "$EINVAL" eval 'cat <<<"none
+bad" >>"$F"'
+    holds 'DeleteTopics drop'
+}
+
+@test "a condition that cannot mean what it says is refused" {
+    local pattern
+    add 'ListGroups drop'
+    for pattern in 'client="app"' "group='g'" 'client=“app”' 'topic="t"'; do bad "* drop $pattern" 'without quotes'; done
+    bad '* drop client=a#b' '%23 for #'
+    for pattern in a,b 'a|b' '{a,b}' a%20b a/b é '^a' 'a$' '[ab' '[/:]' '[!!-~]' "a\\" . .. "$(printf '?%.0s' {1..250})"; do
+        bad "* drop topic=$pattern" "no topic's name can match"
+    done
+    for pattern in '*' '.*' '?' '[a,b]*' '[!a]' '[]a]' '[[:digit:]]x' 'a\.b' A_-.9 "*$(printf '?%.0s' {1..249})"; do
+        add "* drop topic=$pattern"
+    done
+}
+
+@test "control characters are printed encoded, and such a line can be written back" {
+    add $'Metadata drop client=a\e[2J\x7f\xc2\x9bé'
+    holds 'Metadata drop client=a%1B[2J%7F%C2%9Bé'
+    cp "$F" "$W/saved"
+    cp "$W/saved" "$F"
+    add $'-Metadata drop client=a\e[2J\x7f\xc2\x9bé'
     holds
 }
 

@@ -62,7 +62,7 @@ static bool is_met(const char *client)
 static void each_word_reaches_its_field(void **state)
 {
     g_autoptr(FaultLine) line = fault_line_parse(
-            " OffsetFetch\tdelay=2s applied broker=0 topic=[a-c]* group=a%20b%23 client=c? after=4 count=5#x", served,
+            " OffsetFetch\tdelay=2s applied broker=0 topic=[a-c]* group=a%20b%23 client=c? after=4 count=5 ", served,
             NULL);
     assert_string_equal(
             line->text, "OffsetFetch delay=2s applied broker=0 topic=[a-c]* group=a%20b%23 client=c? after=4 count=5");
