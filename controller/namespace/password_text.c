@@ -34,7 +34,8 @@ int password_refuse(char **ret_why)
 {
     return explain(EINVAL, ret_why,
             "this looks like a password, which needs a line of its own in a user's file, with SCRAM-SHA-256 or "
-            "SCRAM-SHA-512: echo \"SCRAM-SHA-512=[password=${PASSWORD:?}]\" >> config/users/NAME/.data");
+            "SCRAM-SHA-512: mkdir -p config/users/NAME && "
+            "echo \"SCRAM-SHA-512=[password=${PASSWORD:?}]\" >> config/users/NAME/.data");
 }
 
 /* Moves past the blanks and the word, if the word is there. */

@@ -41,8 +41,10 @@ static bool has_confirm(const struct admin *a)
 
 #define JSON(check_, fields_) .format = FORMAT_JSON, .check = (check_), .fields = (fields_)
 #define JSON_IN(check_, fields_) .format = FORMAT_JSON, .check_in = (check_), .fields = (fields_)
-#define CONFIG(remove_) .format = FORMAT_CONFIG, .operations.remove = (remove_), .fields = \
-    FIELDS(FIELD("version config"), FIELD("*", .advice = "at the top level it has no effect. Keys go in \"config\""))
+#define QUOTA "producer_byte_rate=10000000"
+#define CONFIG(remove_, example_) .format = FORMAT_CONFIG, .operations.remove = (remove_), .example = (example_), \
+    .fields = FIELDS(FIELD("version config"), \
+    FIELD("*", .advice = "at the top level it has no effect. Keys go in \"config\""))
 #define ACL_JSON JSON_IN(check_acl, acl_fields)
 #define ACL_FILE .only_if = is_acl, ACL_JSON, .finished_batch = acl_text_finished, .operations.write = plan_acls
 #define PARTITIONS(names) FIELDS(FIELD("version"), FIELD("partitions", .entries = FIELDS(FIELD(names))))
@@ -105,7 +107,7 @@ const struct path_row path_rows[] = {
     {"/brokers/topics/*", PATH_DIRECTORY | PATH_DATA_KEPT, AREA_TOPIC,
         RULES(GUARDED, GUARDED, RAW, SETTINGS ". " DELETE_TOPIC_ADVICE "{}"), .has_local_directory = true,
         JSON(check_topic, topic_fields), .name = NAME_TOPIC,
-        .example = "{\"version\":1,\"partitions\":{\"0\":[1,2]}}",
+        .example = "{\"partitions\":1}",
         .operations = {.mkdir = plan_new_topic, .write = plan_topic_value}},
     {"/brokers/topics/*/partitions", PATH_DIRECTORY | IN_TOPIC, AREA_INSIDE_TOPIC, NO_DATA,
         .has_local_directory = true},
@@ -122,8 +124,8 @@ const struct path_row path_rows[] = {
 
     {"/config", ROOT_DIRECTORY, AREA_CONFIG, PERMANENT},
     {"/config/brokers", ROOT_DIRECTORY | PATH_SECRET, AREA_CONFIG, PERMANENT},
-    {"/config/brokers/*", PATH_ENTITY | PATH_SECRET, AREA_CONFIG, NO_EFFECT, CONFIG(plan_config_removal),
-        .name = NAME_BROKER_OR_DEFAULT},
+    {"/config/brokers/*", PATH_ENTITY | PATH_SECRET, AREA_CONFIG, NO_EFFECT,
+        CONFIG(plan_config_removal, "log.cleaner.threads=1"), .name = NAME_BROKER_OR_DEFAULT},
     {"/config/brokers/**", PATH_SECRET, AREA_CONFIG, NO_EFFECT},
     {"/config/changes", ROOT_DIRECTORY, AREA_CONFIG, PERMANENT},
     {"/config/changes/*", PATH_REQUEST, AREA_NOTIFICATION, RULES(PREFIX, NEVER, YES,
@@ -132,18 +134,18 @@ const struct path_row path_rows[] = {
         .example = "{\"version\":2,\"entity_path\":\"topics/t\"}", .operations.write = plan_notification},
     {"/config/client-metrics", PATH_DIRECTORY, AREA_CONFIG, NO_EFFECT},
     {"/config/clients", ROOT_DIRECTORY, AREA_CONFIG, PERMANENT},
-    {"/config/clients/*", PATH_ENTITY, AREA_CONFIG, NO_EFFECT, CONFIG(plan_config_removal)},
+    {"/config/clients/*", PATH_ENTITY, AREA_CONFIG, NO_EFFECT, CONFIG(plan_config_removal, QUOTA)},
     {"/config/groups", PATH_DIRECTORY, AREA_CONFIG, NO_EFFECT},
     {"/config/ips", ROOT_DIRECTORY, AREA_CONFIG, PERMANENT},
-    {"/config/ips/*", PATH_ENTITY, AREA_CONFIG, NO_EFFECT, CONFIG(plan_config_removal)},
+    {"/config/ips/*", PATH_ENTITY, AREA_CONFIG, NO_EFFECT, CONFIG(plan_config_removal, "connection_creation_rate=100")},
     {"/config/topics", ROOT_DIRECTORY, AREA_CONFIG, PERMANENT},
     {"/config/topics/*", PATH_ENTITY | PATH_NAMED_BY_TOPIC | PATH_NEEDS_NAME_IN_USE, AREA_CONFIG, NO_EFFECT,
-        CONFIG(plan_config_removal), .name = NAME_TOPIC},
+        CONFIG(plan_config_removal, "{\"version\":1,\"config\":{\"retention.ms\":\"604800000\"}}"), .name = NAME_TOPIC},
     {"/config/users", ROOT_DIRECTORY | PATH_SECRET, AREA_CONFIG, PERMANENT},
     {"/config/users/*", PATH_DIRECTORY | PATH_ENTITY | PATH_SECRET, AREA_CONFIG, USER, .has_local_directory = true,
-        CONFIG(plan_user_removal)},
+        CONFIG(plan_user_removal, QUOTA)},
     {"/config/users/*/clients", PATH_DIRECTORY | PATH_SECRET, AREA_CONFIG, USER, .has_local_directory = true},
-    {"/config/users/*/clients/*", PATH_ENTITY | PATH_SECRET, AREA_CONFIG, IN_USER, CONFIG(plan_user_removal)},
+    {"/config/users/*/clients/*", PATH_ENTITY | PATH_SECRET, AREA_CONFIG, IN_USER, CONFIG(plan_user_removal, QUOTA)},
     {"/config/users/**", PATH_SECRET, AREA_CONFIG, IN_USER},
     {"/config/**", 0, AREA_CONFIG, NO_EFFECT},
 

@@ -3,7 +3,9 @@
 #include <string.h>
 #include "controller/kafka/json.h"
 #include "controller/kafka/lookup.h"
+#include "controller/namespace/topic_documents.h"
 #include "fs/base/text.h"
+#include "fs/tree/file_name.h"
 #include "fs/tree/path.h"
 #include "fs/base/explain.h"
 
@@ -77,15 +79,13 @@ char *schema_meant_path(const char *path)
 char *schema_why_needed(const char *path, bool data)
 {
     const struct path_row *row = path_row_of(path);
-    const char *example = row->format == FORMAT_CONFIG ? "key=value" : row->example;
-    if (!example)
+    g_autofree char *word = name_shell_word(path + 1);
+    if (!row->example)
         return g_strdup("this node cannot be empty: create it by writing a value");
     /* A topic's directory alone is no topic. */
     bool offers_mkdir = (row->flags & PATH_DIRECTORY) && !(row->flags & PATH_DATA_KEPT);
-    return g_strdup_printf("this node cannot be empty. Write a value: echo '%s' > %s%s", example, text_clip(path + 1),
-            data           ? "/.data"
-            : offers_mkdir ? "; or mkdir"
-                           : "");
+    return g_strdup_printf("this node cannot be empty%s. Write a value: echo '%s' > %s%s",
+            offers_mkdir && !data ? ", unless mkdir creates it" : "", row->example, word, data ? "/.data" : "");
 }
 
 const cJSON *schema_find_unsupported(const char *path, const cJSON *doc, const struct bytes *stored, char **ret_why)
@@ -106,6 +106,8 @@ static int check_json(const struct dialect *d, const struct path_row *row, const
     cJSON *doc = (row->check_in == check_acl ? json_parse_with_nul : json_parse)(text, len, ret_why);
     if (!doc)
         return EINVAL;
+    if (row->check == check_topic)
+        topic_unquote_counts(doc);
     if (!(row->check ? row->check(doc, ret_why) : row->check_in(d, doc, ret_why))) {
         cJSON_Delete(doc);
         return EINVAL;

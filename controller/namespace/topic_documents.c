@@ -12,6 +12,9 @@
 #include "fs/base/json_reader.h"
 #include "fs/base/text.h"
 
+/* 32 MiB hold fewer topics as kafkafs prints them. A topic in a write takes about 1 KB of memory. */
+enum { MAX_TOPICS = 650000 };
+
 static bool keeps_topic(const cJSON *topic)
 {
     return cJSON_IsFalse(cJSON_GetObjectItemCaseSensitive(topic, "delete"));
@@ -32,6 +35,10 @@ static const cJSON *find_bad_member(const cJSON *doc, char **ret_why)
     const cJSON *unsupported = json_find_unsupported(doc, document_fields, NULL, ret_why);
     if (unsupported)
         return unsupported;
+    if (cJSON_GetArraySize(topics) > MAX_TOPICS) {
+        *ret_why = g_strdup_printf("a document may have at most %d topics", MAX_TOPICS);
+        return topics;
+    }
     if (cJSON_IsObject(topics))
         return check_version(doc, 1, /* required= */ false, ret_why) ? NULL : version;
     *ret_why = g_strdup("topics: expected an object, such as {\"orders\":{\"partitions\":3}}");
@@ -46,6 +53,12 @@ static void unquote_count(cJSON *count)
     g_clear_pointer(&count->valuestring, cJSON_free);
     count->type = cJSON_Number;
     cJSON_SetNumberHelper(count, (double)number);
+}
+
+void topic_unquote_counts(cJSON *topic)
+{
+    unquote_count(cJSON_GetObjectItemCaseSensitive(topic, "partitions"));
+    unquote_count(cJSON_GetObjectItemCaseSensitive(topic, "replication_factor"));
 }
 
 static void quote_value(cJSON *value)
@@ -63,10 +76,9 @@ static cJSON *parse_json(const char *text, char **ret_why)
 {
     cJSON *doc = json_read(text, strlen(text), JSON_OBJECT_COMMA, ret_why);
     const cJSON *topics = cJSON_GetObjectItemCaseSensitive(doc, "topics");
-    for (const cJSON *topic = topics ? topics->child : NULL; topic; topic = topic->next) {
+    for (cJSON *topic = topics ? topics->child : NULL; topic; topic = topic->next) {
         const cJSON *config = cJSON_GetObjectItemCaseSensitive(topic, "config");
-        unquote_count(cJSON_GetObjectItemCaseSensitive(topic, "partitions"));
-        unquote_count(cJSON_GetObjectItemCaseSensitive(topic, "replication_factor"));
+        topic_unquote_counts(topic);
         for (cJSON *value = cJSON_IsObject(config) ? config->child : NULL; value; value = value->next)
             quote_value(value);
     }

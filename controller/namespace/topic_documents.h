@@ -7,6 +7,9 @@ void plan_topics(const struct admin *a, const char *text, struct plan *ret);
 /* Returns the text's JSON syntax error, to be freed, or NULL. It names the topic in or after which the error is. */
 char *topics_why_malformed(const char *written, size_t len);
 
+/* Turns the counts of one topic into numbers, if they are in quotes. */
+void topic_unquote_counts(cJSON *topic);
+
 /* Parses a document for either file. Returns its topics (struct create_topic) in the order of the text, or NULL with
  * a reason that has the position. The array owns their names and configs. Pure.
  *

@@ -187,7 +187,8 @@ static bool check_counts(const cJSON *doc, char **ret_why)
 
 bool topic_has_counts(const cJSON *doc)
 {
-    return cJSON_IsNumber(cJSON_GetObjectItemCaseSensitive(doc, "partitions"));
+    const cJSON *partitions = cJSON_GetObjectItemCaseSensitive(doc, "partitions");
+    return cJSON_IsNumber(partitions) || cJSON_IsString(partitions);
 }
 
 static bool lacks_counts(const cJSON *doc)

@@ -113,6 +113,6 @@ char *topic_why_leaderless(const struct admin *a, const struct create_topic *op)
     return g_strdup_printf("partition %d would have no leader, because none of its brokers %s is registered and "
                            "running. Start one, or assign the running brokers %s, or let the cluster choose: "
                            "echo '{\"partitions\":%u,\"replication_factor\":%u}' > brokers/topics/%s%s",
-            p->partition, wanted->str, present->str, t->partitions->len, target->n, word,
+            p->partition, wanted->str, present->str, t->partitions->len, MAX(MIN(target->n, running->n), 1), word,
             lookup_topic_exists(a->mirror, op->name) ? "/.data" : "");
 }
