@@ -74,14 +74,37 @@ static GPtrArray *split_fields(char *line)
     for (char *field; (field = strsep(&line, commas ? "," : " \t"));)
         if (commas || *field)
             g_ptr_array_add(fields, commas ? unquote(g_strstrip(field)) : field);
+    while (fields->len > 1 && !*(char *)fields->pdata[fields->len - 1]) /* Spreadsheets pad short rows. */
+        g_ptr_array_remove_index(fields, fields->len - 1);
     return fields;
+}
+
+const char *const *fields_take(struct fields *f, guint n)
+{
+    if (f->left < n)
+        return NULL;
+    f->left -= n;
+    f->next += n;
+    return f->next - n;
+}
+
+void fields_drop_comment(struct fields *f)
+{
+    for (guint k = 0; k < f->left; k++)
+        if (*f->next[k] == '#')
+            f->left = k;
 }
 
 bool line_parse(struct arena *memory, const char *line, line_parser *parse, void *list, char **ret_why)
 {
     g_autofree char *copy = g_strdup(line);
     g_autoptr(GPtrArray) fields = split_fields(copy);
-    return parse(memory, (const char *const *)fields->pdata, fields->len, list, ret_why);
+    struct fields f = {(const char *const *)fields->pdata, fields->len};
+    return parse(memory, &f, list, ret_why) &&
+           (f.left == 0 ||
+                   json_fail(ret_why, "unexpected \"%s\" after \"%s\": %s", text_clip(f.next[0]), text_clip(f.next[-1]),
+                           "a number has no unit and no spaces, and a time is one word "
+                           "such as " TIME_EXAMPLE));
 }
 
 bool lines_parse(struct arena *memory, const char *text, line_parser *parse, void *list, char **ret_why)

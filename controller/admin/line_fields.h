@@ -8,9 +8,20 @@
 /* field_id() returns these for `*`. */
 enum { ALL_PARTITIONS = -1, ALL_BROKERS = -1 };
 
-typedef bool line_parser(struct arena *memory, const char *const *fields, guint n, void *list, char **ret_why);
+/* A cursor over the fields of a line that no parser has taken yet. */
+struct fields {
+    const char *const *next;
+    guint left;
+};
+/* Takes the next `n` fields, or returns NULL if there are fewer. */
+const char *const *fields_take(struct fields *f, guint n);
+/* Drops a comment, which is the rest of the line from the first field that begins with `#`. */
+void fields_drop_comment(struct fields *f);
 
-/* Cuts a line without leading white space into its fields, and passes them to `parse`. */
+typedef bool line_parser(struct arena *memory, struct fields *f, void *list, char **ret_why);
+
+/* Cuts a line without leading white space into its fields, and passes them to `parse`. Fails if that leaves a field,
+ * because the rest could change the meaning, as in "7 days ago" or "5 GB". */
 bool line_parse(struct arena *memory, const char *line, line_parser *parse, void *list, char **ret_why);
 /* Passes the fields of each line to `parse`, skipping blank lines and comments. An error quotes the bad line. */
 bool lines_parse(struct arena *memory, const char *text, line_parser *parse, void *list, char **ret_why);

@@ -29,11 +29,12 @@ static bool parse_metadata(struct arena *memory, const char *text, struct positi
     return decoded || json_fail(ret_why, "the metadata is not percent-encoded UTF-8");
 }
 
-static bool parse_fields(struct arena *memory, const char *const *field, guint n, void *positions, char **ret_why)
+static bool parse_line(struct arena *memory, struct fields *f, void *positions, char **ret_why)
 {
     position_list *list = positions;
     struct position p = {0};
-    if (n < 3)
+    const char *const *field = fields_take(f, 3);
+    if (!field)
         return json_fail(ret_why, "expected TOPIC PARTITION POSITION");
     if (!field_topic(memory, field[0], &p.topic, ret_why) ||
             !field_id(field[1], "partition number", &p.partition, ret_why))
@@ -42,17 +43,41 @@ static bool parse_fields(struct arena *memory, const char *const *field, guint n
         return true;
     if (!parse_position(field[2], &p, ret_why))
         return false;
-    if (n > 3 && g_str_has_prefix(field[3], METADATA_FIELD) &&
-            !parse_metadata(memory, field[3] + strlen(METADATA_FIELD), &p, ret_why))
-        return false;
     *wire_add(memory, *list) = p;
+    return true;
+}
+
+/* Returns whether kafkafs could have printed this as END or LAG. So the rest of "1 000 000" is neither. */
+static bool is_printed_number(const char *text)
+{
+    return strcmp(text, "-") == 0 ||
+           ((text[0] != '0' || !text[1]) && json_decimal(text, strlen(text), INT64_MIN, INT64_MAX, &(int64_t){0}));
+}
+
+static bool parse_group_line(struct arena *memory, struct fields *f, void *positions, char **ret_why)
+{
+    position_list *list = positions;
+    int32_t index = list->n;
+    if (!parse_line(memory, f, list, ret_why))
+        return false;
+    if (f->left > 0 && g_str_has_prefix(*f->next, METADATA_FIELD))
+        return parse_metadata(memory, *fields_take(f, 1) + strlen(METADATA_FIELD),
+                index < list->n ? &list->items[index] : &(struct position){0}, ret_why);
+    if (f->left >= 2 && is_printed_number(f->next[0]) && is_printed_number(f->next[1]))
+        fields_take(f, 2);
     return true;
 }
 
 bool positions_from_lines(struct arena *memory, const char *text, position_list *ret, char **ret_why)
 {
     *ret = (position_list){0};
-    return lines_parse(memory, text, parse_fields, ret, ret_why);
+    return lines_parse(memory, text, parse_line, ret, ret_why);
+}
+
+bool positions_of_group(struct arena *memory, const char *text, position_list *ret, char **ret_why)
+{
+    *ret = (position_list){0};
+    return lines_parse(memory, text, parse_group_line, ret, ret_why);
 }
 
 void position_append(GString *out, const char *topic, int32_t partition, int64_t offset, const char *metadata)
@@ -83,18 +108,6 @@ static const char *take_csv_field(const char *line, GString *field)
     return NULL;
 }
 
-static bool parse_export_fields(
-        struct arena *memory, const char *const *field, guint n, void *positions, char **ret_why)
-{
-    return n > 0 && parse_fields(memory, field + 1, n - 1, positions, ret_why);
-}
-
-bool positions_from_export(struct arena *memory, const char *text, position_list *ret)
-{
-    *ret = (position_list){0};
-    return lines_parse(memory, text, parse_export_fields, ret, NULL);
-}
-
 /* Adds the line to `selected` if it belongs to `group`. Returns false with a reason if it is not a line of an
  * export. */
 static bool select_line(struct arena *memory, const char *line, const char *group, GString *selected, char **ret_why)
@@ -104,7 +117,7 @@ static bool select_line(struct arena *memory, const char *line, const char *grou
     g_autofree char *fields = g_strchug(g_strdup(rest ? rest : ""));
     if (strchr(fields, ',') == strrchr(fields, ','))
         return json_fail(ret_why, "expected GROUP,TOPIC,PARTITION,OFFSET, as in the other lines");
-    if (!line_parse(memory, fields, parse_fields, &(position_list){0}, ret_why))
+    if (!line_parse(memory, fields, parse_group_line, &(position_list){0}, ret_why))
         return false;
     /* Strip trailing spaces only from an unquoted id, because Kafka puts quotes around an id that has a space. */
     g_autofree char *name = group_file_name(*line == '"' ? id->str : g_strchomp(id->str));
@@ -125,7 +138,7 @@ bool positions_select_group(const char *text, const char *group, bool expected, 
         if (!*line || *line == '#')
             continue;
         if (select_line(memory, line, group, selected, &why))
-            is_export = is_export || !line_parse(memory, line, parse_fields, &(position_list){0}, NULL);
+            is_export = is_export || !line_parse(memory, line, parse_group_line, &(position_list){0}, NULL);
         else if (!first_fault)
             first_fault = g_strdup_printf("\"%s\": %s", text_clip(line), why);
     }

@@ -5,7 +5,7 @@
 
 enum position_kind { POSITION_OFFSET, POSITION_EARLIEST, POSITION_LATEST, POSITION_TIME, POSITION_NONE };
 
-/* Begins the optional field after the position, whose value is percent-encoded. Other extra fields are ignored. */
+/* Begins the optional field after the position, whose value is percent-encoded. */
 #define METADATA_FIELD "metadata="
 
 struct position {
@@ -20,14 +20,13 @@ typedef WIRE_ARRAY(struct position) position_list;
 /* Parses lines of TOPIC PARTITION POSITION, separated by blanks or commas. It skips blank lines, comments and lines
  * whose position is `-`. On failure it returns false with a reason, which the caller frees. */
 bool positions_from_lines(struct arena *memory, const char *text, position_list *ret, char **ret_why);
+/* Does the same for a group's offsets. There, either METADATA_FIELD or the columns END and LAG can follow. */
+bool positions_of_group(struct arena *memory, const char *text, position_list *ret, char **ret_why);
 /* Picks one group's lines from an export of several groups, which has lines of GROUP,TOPIC,PARTITION,OFFSET. `group` is
  * the name of the group's directory. Sets `*ret` to those lines without their first field, or to NULL if the text is
- * not an export. If all topic names are numeric, the lines also parse as TOPIC,PARTITION,POSITION, and count as an
- * export only with `expected`. Returns false with a reason if an export has a bad line. The caller frees both
- * results. */
+ * not an export. With `expected`, it continues an export. Returns false with a reason if an export has a bad line. The
+ * caller frees both results. */
 bool positions_select_group(const char *text, const char *group, bool expected, char **ret, char **ret_why);
-/* Parses lines of GROUP,TOPIC,PARTITION,OFFSET, and ignores their groups. Returns false if a line is bad. */
-bool positions_from_export(struct arena *memory, const char *text, position_list *ret);
 /* Parses the JSON of kafka-delete-records.sh. */
 bool positions_from_json(struct arena *memory, const char *text, position_list *ret, char **ret_why);
 /* Appends the line for an offset. A negative offset is written as `none`. */

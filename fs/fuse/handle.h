@@ -45,7 +45,7 @@ struct handle {
     bool batches;             /* with `appending`: see policy.needs_batches */
     bool refused_line;        /* with `appending`: a write has failed */
     bool was_written;         /* it has had a write(2) */
-    bool has_lone_line;       /* its only write had no line end, as from printf, so that text counts as a whole line */
+    bool has_lone_line;       /* its only write did not end with a newline, so its last line counts as whole */
     size_t checked;           /* lines: those before this offset are good */
     GHashTable *checked_keys; /* the keys of those lines; may be NULL */
     bool was_emptied;         /* `.state`: it has been truncated since its last lines were planned */

@@ -359,7 +359,7 @@ void op_write(fuse_req_t req, fuse_ino_t ino, const char *data, size_t len, off_
     struct handle *h = handle_get(mount_of(req)->handles, fi->fh);
     if (h) {
         writer_note_write(req, h);
-        h->has_lone_line = !h->was_written && !memchr(data, '\n', len) && !memchr(data, '\r', len);
+        h->has_lone_line = !h->was_written && len > 0 && data[len - 1] != '\n';
         h->was_written = true;
     }
     if (!h || (h->flags & O_ACCMODE) == O_RDONLY)

@@ -19,6 +19,11 @@ bool virtual_takes_lines(const struct mount *m, const struct handle *h)
     return policy_path_is(m->policy, h->inode->virtual_file->path, PATH_TAKES_LINES);
 }
 
+static bool takes_number(const struct mount *m, const struct handle *h)
+{
+    return policy_path_is(m->policy, h->inode->virtual_file->path, PATH_TAKES_NUMBER);
+}
+
 static bool holds_document(const struct mount *m, const struct handle *h)
 {
     return policy_describe(m->policy, h->inode->virtual_file->path).why_malformed != NULL;
@@ -33,7 +38,8 @@ static char *why_malformed(const struct mount *m, const struct handle *h)
 
 bool virtual_lacks_document(const struct mount *m, const struct handle *h)
 {
-    return !h->staging && h->was_emptied && holds_document(m, h);
+    bool is_blank = h->staging ? staging_len(h->staging) > 0 && staging_is_blank(h->staging) : h->was_emptied;
+    return is_blank && holds_document(m, h);
 }
 
 static int fail(struct mount *m, struct handle *h, int err, const char *why)
@@ -98,7 +104,7 @@ static void plan_clearing(fuse_req_t req, struct handle *h, enum answer answer)
     plan_staged(req, h, REQ_APPEND, staging_len(h->staging), answer, 0);
 }
 
-/* A blank first write is judged, because `echo "$UNSET"` makes one. */
+/* A blank first write is judged, because `echo "$UNSET"` makes one. Before a document, that waits for the close. */
 static bool is_trailing_blank(const struct handle *h, const char *data, size_t len)
 {
     return all_space(data, len) && h->staging && staging_len(h->staging) == 0;
@@ -122,7 +128,9 @@ void virtual_lines_write(fuse_req_t req, struct handle *h, const char *data, siz
                                         : NULL;
     bool is_json = rc == 0 && staging_begins_object(h->staging);
     enum verdict verdict = is_json ? staging_check_json(h->staging, &why) : VERDICT_EMPTY;
-    size_t finished = is_json || rc < 0 ? 0 : finished_lines(h->staging, len);
+    bool waits = is_json || rc < 0 || virtual_lacks_document(m, h) || lines_wait_for_last(m, h) ||
+                 (h->has_lone_line && takes_number(m, h));
+    size_t finished = waits ? 0 : finished_lines(h->staging, len);
     g_autofree char *better = verdict == VERDICT_IMPOSSIBLE ? why_malformed(m, h) : NULL;
     if (rc < 0 || verdict == VERDICT_IMPOSSIBLE)
         fuse_reply_err(req, fail(m, h, rc < 0 ? -rc : EINVAL, better ? better : why));
@@ -158,9 +166,8 @@ static int refuse_rest(struct mount *m, struct handle *h)
 /* A writer that was killed may have been cut short. */
 static bool has_number(fuse_req_t req, struct handle *h)
 {
-    if (!policy_path_is(mount_of(req)->policy, h->inode->virtual_file->path, PATH_TAKES_NUMBER))
-        return false;
-    return !all_space(staging_data(h->staging), staging_len(h->staging)) && !caller_is_killed(req);
+    return takes_number(mount_of(req), h) && !all_space(staging_data(h->staging), staging_len(h->staging)) &&
+           !caller_is_killed(req);
 }
 
 static bool has_lone_line(const struct handle *h)

@@ -2,7 +2,7 @@
 #include <errno.h>
 #include "fs/fuse/refusal.h"
 #include "fs/fuse/virtual.h"
-#include "fs/fuse/write_value.h"
+#include "fs/fuse/write.h"
 
 #define MAX_STATE_VALUE 65536
 
@@ -73,9 +73,10 @@ void virtual_write(fuse_req_t req, struct handle *h, const char *data, size_t le
 void virtual_flush(fuse_req_t req, struct handle *h)
 {
     /* The copy of an empty file must not look like one that has found no difference. A shell closes a descriptor before
-     * its command writes, but ignores the result, and the open file stays usable. */
+     * its command writes, but ignores the result, and the open file stays usable. After blank lines, another
+     * program may write the document. */
     if (virtual_lacks_document(mount_of(req), h))
-        fuse_reply_err(req, EINVAL);
+        fuse_reply_err(req, h->staging && opener_may_write_more(req, h, /* otherwise= */ false) ? 0 : EINVAL);
     else if (atomic_load_explicit(&h->busy, memory_order_acquire) ||
              (!virtual_is_cleared(mount_of(req), h) &&
                      (!h->staging || (staging_len(h->staging) == 0 && h->selection != SELECTION_EMPTY))))

@@ -16,6 +16,11 @@ bool must_be_staged(struct mount *m, const char *path)
     return m->raw || (traits.format != FORMAT_OPAQUE && !(traits.flags & PATH_CREATED_EMPTY));
 }
 
+bool lines_wait_for_last(const struct mount *m, const struct handle *h)
+{
+    return m->policy->holds_writes && h->has_lone_line && !staging_begins_object(h->staging);
+}
+
 static bool is_busy(const struct handle *h)
 {
     return atomic_load_explicit(&h->busy, memory_order_acquire);
@@ -23,13 +28,15 @@ static bool is_busy(const struct handle *h)
 
 static bool appends_lines(struct mount *m, struct handle *h, const char *data, size_t len)
 {
-    if (!(h->flags & O_APPEND) || h->appending || h->staging)
+    bool is_between_lines = h->appending && h->staging && h->inode->format == FORMAT_CONFIG && h->state == WRITE_NONE &&
+                            !h->batches && staging_len(h->staging) == 0;
+    if (!(h->flags & O_APPEND) || (h->staging ? !is_between_lines : h->appending))
         return h->appending;
     if (h->inode->format != FORMAT_CONFIG) {
         h->appending = (h->created || !h->fresh) && batches_begin(m, h, "", 0);
         return h->appending;
     }
-    /* The first write decides: lines, or JSON for a node that has nothing. */
+    /* The first text decides: lines, or JSON for a node that has nothing. */
     struct znode *n = inode_node(m->inodes, h->inode);
     bool has_value = false;
     if (n) {
@@ -39,6 +46,8 @@ static bool appends_lines(struct mount *m, struct handle *h, const char *data, s
         znode_unref(n);
     }
     size_t mark = encoding_mark(data, len);
+    while (mark < len && g_ascii_isspace(data[mark]))
+        mark++;
     h->appending = has_value || (len > 0 && (mark == len || data[mark] != '{'));
     return h->appending;
 }

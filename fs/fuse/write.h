@@ -22,6 +22,10 @@ void write_release(fuse_req_t req, struct handle *h);
 /* For a close: returns whether the process that opened the file may still write to it, or `otherwise` if unknown. */
 bool opener_may_write_more(fuse_req_t req, const struct handle *h, bool otherwise);
 
+/* Returns whether the lines of this write must wait for the close, or for the next write. If writes can be held, a last
+ * line without a newline would otherwise be missing from the held write. */
+bool lines_wait_for_last(const struct mount *m, const struct handle *h);
+
 /* Does a new node of this path wait for its first value? */
 bool must_be_staged(struct mount *m, const char *path);
 

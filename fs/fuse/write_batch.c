@@ -46,7 +46,7 @@ void batches_send(fuse_req_t req, struct handle *h, size_t count)
 {
     struct mount *m = mount_of(req);
     g_autofree char *path = inode_path(m->inodes, h->inode);
-    size_t finished = finished_length(m, path, h->staging);
+    size_t finished = lines_wait_for_last(m, h) ? 0 : finished_length(m, path, h->staging);
     if (h->refused_line) {
         h->failed = EINVAL;
         refuse(req, EINVAL, path, "not applied, because an earlier line in this open file was refused");

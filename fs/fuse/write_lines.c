@@ -104,9 +104,11 @@ static bool take_line(struct edit *e)
     struct append *a = e->arg;
     struct handle *h = e->handle;
     size_t line = finished_line(h, a->start, e->mount->policy->holds_writes);
-    if (line == 0 && a->answer != ANSWER_WRITE)
+    if (a->answer != ANSWER_WRITE)
         line = staging_len(h->staging);
-    if (line == 0)
+    else if (lines_wait_for_last(e->mount, h))
+        return false;
+    if (line <= a->before)
         return false;
     bytes_unref(e->value);
     e->value = bytes_new(staging_data(h->staging) + a->start, line);

@@ -96,7 +96,7 @@ join() {
         reason 'runs from 3 to 20'
     done
     refused "$ENOENT" commit 't 1 1' 'typo * 1'
-    refused "$EINVAL" eval 'printf "t 0 4\nt 1 1" | exact_dd >$G/offsets'
+    refused "$EINVAL" eval 'printf "t 0 4\nt 1 1" | exact_dd bs=8 >$G/offsets'
     reason 'no newline'
     is "$(stored)" '4 0'
 }

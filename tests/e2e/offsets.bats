@@ -35,7 +35,7 @@ write() { at_once "$@" >>$G/offsets; }
     is "$(offsets)" 0
     cp "$W/saved" $G/offsets
     is "$(offsets)" "5 6"
-    cat .state/topics/t/offsets >$G/offsets
+    cut -d' ' -f1-3 .state/topics/t/offsets >$G/offsets
     is "$(offsets) $(cat .state/errors)" "0 0 "
 }
 
@@ -52,11 +52,11 @@ write() { at_once "$@" >>$G/offsets; }
     refused "$EINVAL" write 'g,t,0,1' 'g,t,1,soon'
     reason '"soon" is not an offset'
     is "$(offsets)" "7 8"
-    write 't,0,9,500'
+    write 't,0,9,500,491' 't,1,8,,'
     is "$(offsets)" "9 8"
 }
 
-@test "the partitions that exist decide whether lines with numbers as topics are an export" {
+@test "four fields are an export, also if a topic is a number" {
     begin
     topic 123 '{"0":[1],"1":[2]}'
     topic 0 '{"0":[1],"1":[2]}'
@@ -65,12 +65,8 @@ write() { at_once "$@" >>$G/offsets; }
     is "$(cut -d' ' -f1-3 $G/offsets | xargs)" "123 1 7 t 0 5 t 1 6"
     refused "$EINVAL" write 'other,123,0,1'
     reason 'none is for group g'
-    write 't,0,9,500'
-    is "$(offsets) $(grep -c WARN .state/errors)" "7 9 6 0"
-    begin_command
-    write 't,0,1,500'
-    is "$(offsets)" "7 1 6"
-    reason 'they also fit GROUP,TOPIC,PARTITION,OFFSET'
+    refused "$EINVAL" write 't,0,1,500'
+    is "$(offsets)" "7 5 6"
 }
 
 @test "an export that arrives in blocks needs the group's lines in only one of them" {
@@ -96,6 +92,11 @@ write() { at_once "$@" >>$G/offsets; }
 EINVAL|t 1|expected TOPIC PARTITION POSITION
 EINVAL|t admin brokers 3|needs quotes
 EINVAL|t 1 1,000|is not an offset
+EINVAL|t 1 7 days ago|unexpected "days" after "7"
+EINVAL|t 1 1 000 000|unexpected "000"
+EINVAL|t 1 4 5 latest|unexpected "5"
+EINVAL|t 1 - latest|unexpected "latest"
+EINVAL|t 1 4 5 1 metadata=x|unexpected "metadata=x"
 EINVAL|t 1 2026-12-26T08:00:00|has no zone
 EINVAL|t 1 2026-12-26 08:00:00Z|is not a time
 EINVAL|../t 1 3|is not a topic name
@@ -112,11 +113,11 @@ END
     is "$(offsets) $(ls consumers)" "5 6 g"
 }
 
-@test "a line counts only with its newline or as the only write, and after a failure the open file takes nothing" {
+@test "a line counts only with its newline or in the only write, and after a failure the open file takes nothing" {
     begin
     { printf 't 0 1'; /bin/true; printf '00\nt 1 2'; echo 00; } >$G/offsets
     is "$(offsets)" "100 200"
-    refused "$EINVAL" eval 'printf "t 0 3\nt 1 4" | exact_dd >$G/offsets'
+    refused "$EINVAL" eval 'printf "t 0 3\nt 1 4" | exact_dd bs=8 >$G/offsets'
     reason "no newline"
     { /usr/bin/printf 't 1 4'; echo 0; } >$G/offsets
     is "$(offsets)" "3 40"

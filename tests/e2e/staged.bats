@@ -56,7 +56,7 @@ move() {
     begin
     printf '\xef\xbb\xbft\t0\t1\t2\t-\r\n\r\n# a comment\r\n"t", 1, 3, 4, -\r\n' | cat >$OFFSETS
     is "$(ranges)" '1 2 3 4'
-    echo 't 0 0 9223372036854775807 - more fields' >>$OFFSETS
+    echo 't 0 0 9223372036854775807 - # a comment' >>$OFFSETS
     stage 't 1 - - -'
     is "$(ranges)" '0 9223372036854775807 3 4'
     stage 't * 1 1 -' 't 0 2 2 -' 't * 3 3 -' 't 1 4 4 -'
@@ -66,8 +66,8 @@ move() {
     size 't 0 1 5' 't 0 * 0' 't 1 * 8'
     is "$(sizes)" '0:1=0 0:2=0 1:2=8 1:3=8'
     is "$(<.state/errors)" ''
-    size 't 0 1 5 GB'
-    reason 'a size has no unit'
+    refused "$EINVAL" size 't 0 1 5 GB'
+    reason 'a number has no unit'
 }
 
 @test "what the files show can be written back, and changes nothing" {

@@ -13,7 +13,7 @@ static void check_position(struct arena *memory, const struct position *p)
     g_autoptr(GString) line = g_string_new(NULL);
     position_list again;
     position_append(line, p->topic, p->partition, p->value, p->metadata);
-    FUZZ_CHECK(positions_from_lines(memory, line->str, &again, NULL) && again.n == 1);
+    FUZZ_CHECK(positions_of_group(memory, line->str, &again, NULL) && again.n == 1);
     FUZZ_CHECK(again.items->value == p->value && strcmp(again.items->metadata ?: "", p->metadata ?: "") == 0);
 }
 
@@ -60,14 +60,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *input, size_t size)
     g_autofree char *text = g_strndup(size > 0 ? (const char *)input : "", size), *why = NULL;
     struct arena *memory = arena_new();
     position_list list;
-    bool valid = (*text == '{' ? positions_from_json : positions_from_lines)(memory, text, &list, &why);
+    bool valid = (*text == '{' ? positions_from_json : positions_of_group)(memory, text, &list, &why);
     FUZZ_CHECK(valid == !why);
     for (int32_t k = 0; valid && k < list.n; k++)
         check_position(memory, &list.items[k]);
     /* A text that is valid as lines of one group is never taken for an export. */
     g_autofree char *selected = NULL;
     if (!positions_select_group(text, "g", /* expected= */ false, &selected, NULL) || selected)
-        FUZZ_CHECK(!positions_from_lines(memory, text, &list, NULL));
+        FUZZ_CHECK(!positions_of_group(memory, text, &list, NULL));
     check_staged(memory, STAGED_OFFSETS, text);
     check_staged(memory, STAGED_SIZES, text);
     check_disks(memory, text);

@@ -15,50 +15,6 @@ struct setting {
     target_list named;
 };
 
-/* Counts the positions whose partition may exist. A topic that this user may not describe counts as missing, because
- * its offsets could not be set anyway. */
-static int32_t count_possible_positions(const struct inventory *v, const position_list *positions)
-{
-    int32_t n = 0;
-    WIRE_FOREACH (p, *positions) {
-        const struct topic_info *topic = inventory_topic(v, p->topic);
-        bool is_unknown = !topic->gone && topic->unknown.err != 0 && topic->unknown.err != EACCES;
-        if (is_unknown || topic_partition_info(topic, p->partition))
-            n++;
-    }
-    return n;
-}
-
-/* Returns whether the text is a CSV export of several groups, with topics whose names are numbers. The line `g,7,0,5`
- * is either for group g and topic 7, or for partition 7 of topic g, with a field that is ignored. This checks which of
- * those partitions exist. If both readings are possible, the text is not taken as an export. */
-static bool is_numeric_export(struct query *q, const char *text, struct plan *plan)
-{
-    g_autofree char *selected = NULL;
-    position_list plain, exported;
-    bool fits_both = positions_from_lines(q->memory, text, &plain, NULL) &&
-                     positions_select_group(text, "", /* expected= */ true, &selected, NULL) &&
-                     positions_from_export(q->memory, text, &exported) && exported.n > 0;
-    if (!fits_both)
-        return false;
-    g_autoptr(GHashTable) seen = g_hash_table_new(g_str_hash, g_str_equal);
-    topic_names names = {0};
-    const position_list *readings[] = {&plain, &exported};
-    for (size_t i = 0; i < G_N_ELEMENTS(readings); i++)
-        WIRE_FOREACH (p, *readings[i])
-            if (g_hash_table_add(seen, (char *)p->topic))
-                *wire_add(q->memory, names) = p->topic;
-    struct inventory v;
-    if (!q->reader->topics(q, &v, &names) || count_possible_positions(&v, &exported) == 0)
-        return false;
-    if (count_possible_positions(&v, &plain) < plain.n)
-        return true;
-    plan_warn(plan,
-            "these lines were read as TOPIC,PARTITION,OFFSET, although they also fit GROUP,TOPIC,PARTITION,OFFSET. "
-            "If they are an export of several groups, remove their first field");
-    return false;
-}
-
 /* Parses this group's lines. Returns false if it has refused the plan or there is nothing to do. An export of several
  * groups can arrive in several writes, so a write without a line for this group is not always an error. */
 static bool parse(const struct admin *a, const struct setting *s, position_list *ret, struct plan *plan)
@@ -67,10 +23,7 @@ static bool parse(const struct admin *a, const struct setting *s, position_list 
     const struct request *request = a->write->request;
     char *why = NULL;
     g_autofree char *own = NULL;
-    bool is_export = request->selection != SELECTION_NONE || is_numeric_export(q, s->text, plan);
-    if (refuse_if_query_failed(q, plan))
-        return false;
-    if (!positions_select_group(s->text, s->change.name, is_export, &own, &why)) {
+    if (!positions_select_group(s->text, s->change.name, request->selection != SELECTION_NONE, &own, &why)) {
         plan_refuse_with(plan, EINVAL, why);
         return false;
     }
@@ -81,7 +34,7 @@ static bool parse(const struct admin *a, const struct setting *s, position_list 
     else if (own && !*own)
         plan_refuse(plan, EINVAL, "these lines have the form GROUP,TOPIC,PARTITION,OFFSET, and none is for group %s",
                 s->change.name);
-    else if (!positions_from_lines(q->memory, own ? own : s->text, ret, &why))
+    else if (!positions_of_group(q->memory, own ? own : s->text, ret, &why))
         plan_refuse_with(plan, EINVAL, why);
     return plan->type == PLAN_TXN;
 }

@@ -179,9 +179,6 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     stage_lines(s, &lines);
     if (refuse_if_query_failed(s->query, plan))
         return;
-    WIRE_FOREACH (line, lines)
-        if (line->has_more)
-            plan_warn(plan, "the fields after BYTES were ignored; a size has no unit and no spaces");
     FOREACH_PARTITION (t, p, &s->inventory) {
         const struct staged_offsets *offsets = g_hash_table_lookup(s->offsets, p);
         const GArray *sizes = g_hash_table_lookup(s->sizes, p);

@@ -9,12 +9,16 @@
 
 #define LIVE_ADVICE "The members of this one are its running consumers"
 
+/* A few bytes such as `t-*` can stand for many partitions. */
+enum { MAX_ASSIGNED = 1000000 };
+
 struct staging {
     const char *name; /* the name of the group's directory */
     const char *text;
     struct query *query;
     struct member_lines lines;
     group_members changed; /* the members to store, with numbers in place of ALL_PARTITIONS */
+    int32_t n_assigned;    /* the partitions of all those members */
 };
 
 /* Returns the member's line in the `members` file, in the query's memory. */
@@ -49,8 +53,12 @@ static void add_change(struct staging *s, GHashTable *topics, const struct group
 {
     struct group_member *changed = wire_add(s->query->memory, s->changed);
     *changed = (struct group_member){.id = m->id, .client = m->client, .host = m->host};
-    WIRE_FOREACH (p, m->assigned)
-        add_existing_partitions(s->query, topics, p, &changed->assigned);
+    for (int32_t k = 0; k < m->assigned.n && s->query->failure.err == 0; k++) {
+        add_existing_partitions(s->query, topics, &m->assigned.items[k], &changed->assigned);
+        if (s->n_assigned + changed->assigned.n > MAX_ASSIGNED)
+            query_fail(s->query, EFBIG, "one write can assign at most %d partitions", MAX_ASSIGNED);
+    }
+    s->n_assigned += changed->assigned.n;
 }
 
 /* Collects the members to store in `s->changed`. It skips the unchanged lines before the first change, so that the file

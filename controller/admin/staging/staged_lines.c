@@ -36,12 +36,14 @@ static bool parse_partition(struct arena *memory, const char *const *field, stru
            field_id(field[1], "partition number", &line->partition, ret_why);
 }
 
-static bool parse_offsets(struct arena *memory, const char *const *field, guint n, void *list, char **ret_why)
+static bool parse_offsets(struct arena *memory, struct fields *f, void *list, char **ret_why)
 {
     staged_lines *lines = list;
     struct staged_line line = {.broker = ALL_BROKERS};
     struct staged_offsets *offsets = &line.offsets;
-    if (n < 5)
+    fields_drop_comment(f);
+    const char *const *field = fields_take(f, 5);
+    if (!field)
         return json_fail(ret_why, "expected TOPIC PARTITION START END LAST_WRITE; LAST_WRITE is - or a time such as %s",
                 TIME_EXAMPLE);
     if (!parse_partition(memory, field, &line, ret_why))
@@ -58,11 +60,13 @@ static bool parse_offsets(struct arena *memory, const char *const *field, guint 
     return true;
 }
 
-static bool parse_size(struct arena *memory, const char *const *field, guint n, void *list, char **ret_why)
+static bool parse_size(struct arena *memory, struct fields *f, void *list, char **ret_why)
 {
     staged_lines *lines = list;
-    struct staged_line line = {.has_more = n > 4 && *field[4] != '#' && *field[4] != '\0'};
-    if (n < 4)
+    struct staged_line line = {0};
+    fields_drop_comment(f);
+    const char *const *field = fields_take(f, 4);
+    if (!field)
         return json_fail(ret_why, "expected TOPIC PARTITION BROKER BYTES");
     if (is_unknown(field[3]))
         return true;
@@ -99,15 +103,6 @@ bool staged_lines_parse(
     return true;
 }
 
-/* Returns the number of fields before the first one that begins with `#`. */
-static guint count_fields(const char *const *field, guint n)
-{
-    guint used = 0;
-    while (used < n && *field[used] != '#')
-        used++;
-    return used;
-}
-
 /* Decodes a text field. The files of `.state` print `-` for an empty text, and percent-encode the separators. */
 static bool parse_text(struct arena *memory, const char *field, const char *name, const char **ret, char **ret_why)
 {
@@ -121,27 +116,30 @@ static bool parse_text(struct arena *memory, const char *field, const char *name
 }
 
 /* Joins the remaining fields, because a path may have spaces. Returns NULL if the line has no path, or `-`. */
-static const char *join_path(struct arena *memory, const char *const *field, guint n)
+static const char *join_path(struct arena *memory, struct fields *f)
 {
     g_autoptr(GString) path = g_string_new(NULL);
-    for (guint k = 0; k < n; k++)
-        if (*field[k])
-            g_string_append_printf(path, "%s%s", path->len > 0 ? " " : "", field[k]);
+    for (const char *const *field; (field = fields_take(f, 1));)
+        if (**field)
+            g_string_append_printf(path, "%s%s", path->len > 0 ? " " : "", *field);
     if (path->len == 0 || is_unknown(path->str))
         return NULL;
     return arena_text(memory, path->str, path->len);
 }
 
-static bool parse_disk(struct arena *memory, const char *const *field, guint n, void *list, char **ret_why)
+static bool parse_disk(struct arena *memory, struct fields *f, void *list, char **ret_why)
 {
     disk_lines *lines = list;
     struct disk_line line;
-    n = count_fields(field, n);
-    if (n < 4)
+    fields_drop_comment(f);
+    const char *const *field = fields_take(f, 4);
+    if (!field)
         return json_fail(ret_why, "expected BROKER BYTES FREE TOTAL [PATH]; BYTES is ignored, and can be -");
+    line.path = join_path(memory, f);
     if (is_unknown(field[2]) && is_unknown(field[3]))
         return true;
     if (!field_id(field[0], "broker id", &line.broker, ret_why) ||
+            !(!*field[1] || is_unknown(field[1]) || parse_number(field[1], "BYTES", &(int64_t){0}, ret_why)) ||
             !parse_number(field[2], "FREE", &line.free, ret_why) ||
             !parse_number(field[3], "TOTAL", &line.total, ret_why))
         return false;
@@ -149,7 +147,6 @@ static bool parse_disk(struct arena *memory, const char *const *field, guint n, 
         return json_fail(ret_why, "FREE %" PRId64 " is more than TOTAL %" PRId64, line.free, line.total);
     if (line.total == 0) /* Generated plans would take a total of 0 for unknown, and fill the disk. */
         return json_fail(ret_why, "TOTAL must be more than 0; a full disk has FREE 0");
-    line.path = join_path(memory, field + 4, n - 4);
     *wire_add(memory, *lines) = line;
     return true;
 }
@@ -175,13 +172,13 @@ static bool parse_assigned_partition(struct arena *memory, char *name, group_par
 }
 
 /* Parses a member's partitions, separated by commas, spaces or both. It ignores quotes, which spreadsheets add. */
-static bool parse_assignment(
-        struct arena *memory, const char *const *field, guint n, group_partitions *ret, char **ret_why)
+static bool parse_assignment(struct arena *memory, struct fields *f, group_partitions *ret, char **ret_why)
 {
-    if (n == 1 && is_unknown(field[0]))
-        return true;
-    for (guint k = 0; k < n; k++) {
-        g_auto(GStrv) names = g_strsplit_set(field[k], ",\"", -1);
+    fields_drop_comment(f);
+    if (is_unknown(*f->next))
+        return fields_take(f, 1);
+    for (const char *const *field; (field = fields_take(f, 1));) {
+        g_auto(GStrv) names = g_strsplit_set(*field, ",\"", -1);
         for (char **name = names; *name; name++)
             if (**name && !parse_assigned_partition(memory, *name, ret, ret_why))
                 return false;
@@ -189,22 +186,24 @@ static bool parse_assignment(
     return true;
 }
 
-static bool parse_member(struct arena *memory, const char *const *field, guint n, void *list, char **ret_why)
+static bool parse_member(struct arena *memory, struct fields *f, void *list, char **ret_why)
 {
     struct member_lines *lines = list;
     struct group_member m = {0};
-    if (strcmp(field[0], "none") == 0 && count_fields(field, n) == 1) {
+    if (strcmp(*f->next, "none") == 0 && (f->left == 1 || *f->next[1] == '#')) {
+        fields_take(f, f->left);
         *lines = (struct member_lines){.removes_all = true};
         return true;
     }
-    if (n < 4 || *field[3] == '#')
+    const char *const *field = fields_take(f, 3);
+    if (!field || f->left == 0 || **f->next == '#')
         return json_fail(ret_why,
                 "expected MEMBER CLIENT HOST TOPIC-PARTITION,... with - for no partitions, or none to remove all "
                 "members");
     if (!parse_text(memory, field[0], "MEMBER", &m.id, ret_why) ||
             !parse_text(memory, field[1], "CLIENT", &m.client, ret_why) ||
             !parse_text(memory, field[2], "HOST", &m.host, ret_why) ||
-            !parse_assignment(memory, field + 3, count_fields(field + 3, n - 3), &m.assigned, ret_why))
+            !parse_assignment(memory, f, &m.assigned, ret_why))
         return false;
     *wire_add(memory, lines->members) = m;
     return true;

@@ -12,7 +12,6 @@ struct staged_line {
     int32_t partition, broker;     /* may be ALL_PARTITIONS and ALL_BROKERS; offsets are for ALL_BROKERS */
     struct staged_offsets offsets; /* set only for STAGED_OFFSETS */
     int64_t bytes;                 /* the replica's size; set only for STAGED_SIZES */
-    bool has_more;                 /* fields follow BYTES, as in "5 GB" or "1 000" */
 };
 typedef WIRE_ARRAY(struct staged_line) staged_lines;
 

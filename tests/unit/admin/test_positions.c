@@ -25,7 +25,7 @@ static const struct position *parse_one(const char *line)
 {
     position_list list;
     g_autofree char *why = NULL;
-    bool valid = positions_from_lines(memory, line, &list, &why);
+    bool valid = positions_of_group(memory, line, &list, &why);
     assert_true(valid ? list.n == 1 : why != NULL);
     return valid ? list.items : NULL;
 }
@@ -56,8 +56,9 @@ static void every_spelling_gives_the_same_position(void **state)
                                                               : g_strdup_printf("%" PRId64, p.value);
         g_autofree char *partition = p.partition < 0 ? g_strdup("*") : g_strdup_printf("%d", p.partition);
         const char *gap = ANY(" ", "\t", "  \t ", ",", ", "), *quote = *gap == ',' ? ANY("", "\"") : "";
+        g_autofree char *columns = g_strconcat(ANY("20", "-"), gap, ANY("0", "-3", "-"), NULL);
         g_autofree char *line = g_strconcat(ANY("", " ", "\n# a 0 1\n"), quote, p.topic, quote, gap, partition, gap,
-                position, below(2) ? gap : NULL, ANY("", "20", "- -"), "\n", NULL);
+                position, below(2) ? gap : NULL, ANY("", columns), "\n", NULL);
         const struct position *got = parse_one(line);
         if (!got || strcmp(got->topic, p.topic) != 0 || got->partition != p.partition || got->kind != p.kind ||
                 got->value != p.value)
@@ -83,7 +84,8 @@ static void what_could_be_misread_is_refused(void **state)
 {
     static const char *const lines[] = {"t 0 1,000", "t 0 1e3", "t 0 0x10", "t 0 1.5", "t 0 9223372036854775808",
             "t -1 5", "t 2147483648 5", "t,,5", "t,0,", "g,t,0,5", "t 0 2026-02-30T00:00:00Z",
-            "t 0 2026-12-26T08:00:00 +01:00", "t 0 26.12.2026", "t 0 5 metadata=%f", "t 0 5 metadata=%ff", "t* 0 5"};
+            "t 0 2026-12-26T08:00:00 +01:00", "t 0 26.12.2026", "t 0 5 metadata=%f", "t 0 5 metadata=%ff", "t* 0 5",
+            "t * 7 days ago", "t 3 4 5 latest", "t 0 5 20", "t 0 1 000 000", "t 0 - 5", "t 0 5 metadata=a b"};
     for (size_t i = 0; i < G_N_ELEMENTS(lines); i++)
         if (parse_one(lines[i]))
             fail_msg("taken: %s", lines[i]);
