@@ -158,6 +158,11 @@ static void write_was_lost(void *ctx, const char *path, const char *why)
     state_note_lost_write(p->state, path, why);
 }
 
+static void private_file_changed(void *ctx, uint64_t ino, const char *path)
+{
+    state_note_private_file(((struct kafka_policy *)ctx)->state, ino, path);
+}
+
 static void was_read(void *ctx, const char *path)
 {
     struct kafka_policy *p = ctx;
@@ -227,6 +232,7 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
             .why_fixed = state_why_fixed,
             .ask = ask,
             .write_was_lost = write_was_lost,
+            .private_file_changed = private_file_changed,
             .was_read = was_read,
     };
     p->actions = (struct actions){

@@ -347,6 +347,7 @@ struct state *state_new(const struct state_config *config)
     struct state *s = g_new0(struct state, 1);
     s->config = *config;
     s->faults = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    s->unsaved = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, g_free);
     s->listed = listed_new();
     s->lost_writes = journal_new(LOST_WRITES_BYTES);
     pthread_mutex_init(&s->lock, NULL);
@@ -363,6 +364,7 @@ void state_free(struct state *s)
     for (struct state_thread *t = s->threads; t < s->threads + STATE_THREADS; t++)
         worker_free(t->worker);
     g_hash_table_unref(s->faults);
+    g_hash_table_unref(s->unsaved);
     listed_free(s->listed);
     journal_free(s->lost_writes);
     disk_scan_abandon(s->stuck_scan);

@@ -30,6 +30,8 @@ void state_note_read(struct state *s, const char *path);
 
 /* As `write_was_lost` of struct policy. */
 void state_note_lost_write(struct state *s, const char *path, const char *why);
+/* As `private_file_changed` of struct policy. */
+void state_note_private_file(struct state *s, uint64_t ino, const char *path);
 /* Appends the content of `.state/lost_writes`. */
 void state_list_lost_writes(struct state *s, GString *out);
 

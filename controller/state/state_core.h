@@ -30,7 +30,8 @@ struct state {
     struct journal *lost_writes;
     _Atomic uint64_t cleared; /* the end of `lost_writes` when the file was last cleared */
 
-    pthread_mutex_t lock; /* protects `faults` */
+    pthread_mutex_t lock; /* protects the next two */
+    GHashTable *unsaved;  /* the inode of a written private file -> its path */
     GHashTable *faults;   /* "BROKER/FILE" -> why the broker could not be queried when it was last tried */
 
     pthread_mutex_t checking; /* held during a check; protects the next four */

@@ -413,13 +413,20 @@ bool inode_has_temp_of(struct inode_table *t, struct process creator)
     return found;
 }
 
+static void detach_temp(struct inode_table *t, struct inode *i)
+{
+    i->temp->parent = 0;
+    if (t->policy->private_file_changed)
+        t->policy->private_file_changed(t->policy->ctx, i->ino, NULL);
+}
+
 void inode_unlink_temp(struct inode_table *t, struct inode *i)
 {
     pthread_mutex_lock(&t->lock);
     uint64_t parent = i->temp->parent;
     if (parent != 0) {
         GHashTable *siblings = g_hash_table_lookup(t->temps, &parent);
-        i->temp->parent = 0;
+        detach_temp(t, i);
         g_hash_table_remove(siblings, i->temp->name);
         if (g_hash_table_size(siblings) == 0)
             g_hash_table_remove(t->temps, &parent);
@@ -436,7 +443,7 @@ void inode_unlink_temps(struct inode_table *t, uint64_t parent)
     if (siblings) {
         g_hash_table_iter_init(&iter, siblings);
         while (g_hash_table_iter_next(&iter, NULL, &i))
-            ((struct inode *)i)->temp->parent = 0;
+            detach_temp(t, i);
         g_hash_table_remove(t->temps, &parent);
     }
     pthread_mutex_unlock(&t->lock);

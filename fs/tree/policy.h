@@ -272,6 +272,9 @@ struct policy {
     /* A write has failed at the close of its file or after it, which a shell does not notice. Any thread. May be NULL.
      */
     void (*write_was_lost)(void *ctx, const char *path, const char *why);
+    /* The private file `ino` has content that is lost unless the file is renamed. If `path` is NULL, the file is gone.
+     * Any thread, which may hold locks. May be NULL. */
+    void (*private_file_changed)(void *ctx, uint64_t ino, const char *path);
     /* A read of this file has been answered with the content that was computed for a stat. May be NULL. */
     void (*was_read)(void *ctx, const char *path);
 };

@@ -28,6 +28,31 @@ lost_paths() { cut -d : -f 1 .state/lost_writes | xargs; }
     is "$(<.state/settled)" "$zxid" 'the last zxid'
 }
 
+@test "a written private file is listed until it is renamed or removed, but no swap or backup file is" {
+    remount_with -o guard
+    cd "$M"
+    local first second name
+    first=$(mktemp config/topics/t.XXXXXX) second=$(mktemp brokers/topics/t/.data.XXXXXX)
+    is "$(lost_paths)" '' 'before a write'
+    for name in "$first" "$second" config/topics/{t.tmp,t~,.t.swp,.t.swo,'#t#'}; do echo flush.ms=5 >"$name"; done
+    sed -i.bak~ s/-1/7/ config/topics/t
+    is "$(lost_paths | xargs -n 1 | sort)" "$(printf '/%s\n' "$first" "$second" config/topics/t.tmp | sort)"
+    mv "$first" config/topics/t
+    rm "$second"
+    is "$(lost_paths) $(field config/topics/t .config)" '/config/topics/t.tmp {"flush.ms":"5"}'
+    echo none >.state/lost_writes
+    is "$(lost_paths)" ''
+}
+
+@test "--run fails if its command leaves a written private file" {
+    cd /
+    stop_kafkafs
+    local writes='file=$(mktemp config/topics/t.XXXXXX); echo flush.ms=5 >"$file"'
+    run -1 "$KAFKAFS" --run "$C" -- sh -c "$writes"
+    [[ $output == *'lost write: /config/topics/t.'*'was not renamed'* ]]
+    run -0 "$KAFKAFS" --run "$C" -- sh -c "$writes"'; rm "$file"'
+}
+
 @test "a failure that the command sees, and a valid write, are not listed" {
     refused "$EINVAL" put_line config/topics/t retention.ms=soon
     refused "$ENOENT" put_line config/topics/typo retention.ms=5

@@ -171,6 +171,14 @@ const char *name_temporary_suffix(const char *name)
     return is_temporary ? suffix : name_backup_suffix(name);
 }
 
+/* An editor's swap or backup file is never meant to be renamed, but `F.tmp`, `.data.new` and `.data.XXXXXX` are. */
+bool name_may_stay_private(const char *name)
+{
+    if (name_backup_suffix(name))
+        return !g_str_has_suffix(name, ".tmp");
+    return name_is_editor_file(name) && !matches_any(name, PATTERNS(".data.new", ".data.??????", ".data.o??????"));
+}
+
 /* GNU patch names its result FILE.oXXXXXX. */
 bool suffix_is_patch_output(const char *suffix)
 {

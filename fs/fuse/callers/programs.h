@@ -60,4 +60,5 @@ const char *name_backup_suffix(const char *name);
 bool suffix_is_patch_output(const char *suffix);
 /* Returns the suffix that marks the name as that of a backup or a temporary file, or NULL. */
 const char *name_temporary_suffix(const char *name);
+bool name_may_stay_private(const char *name);
 bool suffix_is_git_output(const char *suffix);

@@ -5,6 +5,7 @@
 #include "fs/base/terminal.h"
 #include "fs/fuse/caller.h"
 #include "fs/fuse/callers/callers.h"
+#include "fs/fuse/callers/programs.h"
 #include "fs/fuse/refusal.h"
 #include "fs/fuse/terminal/notices.h"
 
@@ -20,11 +21,22 @@ bool writer_is_vim(const struct edit *e)
     return process_is_vim(e->pid);
 }
 
-void writer_note_write(fuse_req_t req, struct handle *h)
+static void note_writer(fuse_req_t req, struct handle *h)
 {
     h->writer = notices_requester(mount_of(req)->config.notices);
     h->is_redirection = h->was_flushed && !(h->flags & O_EXCL);
     h->can_ask = writer_can_be_asked(mount_of(req), fuse_req_ctx(req)->pid);
+}
+
+void writer_note_write(fuse_req_t req, struct handle *h)
+{
+    struct mount *m = mount_of(req);
+    const struct temp *t = h->inode->type == INODE_TEMP ? h->inode->temp : NULL;
+    note_writer(req, h);
+    if (!t || t->parent == 0 || !m->policy->private_file_changed || name_may_stay_private(t->name))
+        return;
+    g_autofree char *path = refusal_path(m, t->parent, t->name);
+    m->policy->private_file_changed(m->policy->ctx, h->inode->ino, path);
 }
 
 /* Callers outside the daemon's PID namespace all have the id 0, so their opens cannot be related. The two opens of one
@@ -49,7 +61,7 @@ bool writer_uses_other_handle(const struct handle *h)
 /* Each read of /proc costs about as much as a request, so only those are made that can be needed. */
 void writer_note_open(fuse_req_t req, struct handle *h)
 {
-    writer_note_write(req, h);
+    note_writer(req, h);
     if (h->flags & O_TRUNC)
         note_truncation(mount_of(req), h);
     if (h->inode->type != INODE_VIRTUAL && h->inode->type != INODE_TEMP) {
