@@ -84,12 +84,13 @@ bool copy_has_source(fuse_req_t req, const char *path, bool data)
     const struct mount *m = mount_of(req);
     if (!is_kept(m, path, data) || (data && !made_by_caller(req, path)))
         return false;
-    g_autofree char *itself = g_strconcat(m->config.mountpoint, path, data ? "/" NAME_DATA : NULL, NULL);
-    return caller_has_open(req, data ? "/" NAME_DATA : tail(path), itself);
+    g_autofree char *file = name_encode_path(path);
+    g_autofree char *itself = g_strconcat(m->config.mountpoint, file, data ? "/" NAME_DATA : NULL, NULL);
+    return caller_has_open(req, data ? "/" NAME_DATA : tail(file), itself);
 }
 
 bool copy_has_original_open(fuse_req_t req, const char *path)
 {
-    g_autofree char *itself = g_strconcat(mount_of(req)->config.mountpoint, path, NULL);
-    return caller_has_open(req, tail(path), itself);
+    g_autofree char *file = name_encode_path(path), *itself = g_strconcat(mount_of(req)->config.mountpoint, file, NULL);
+    return caller_has_open(req, tail(file), itself);
 }
