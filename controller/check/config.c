@@ -22,7 +22,7 @@ static bool topic_is_gone(struct look *l)
     if (l->check->incomplete || !e->config || !e->config->child || topic_exists(l->check, e->name))
         return false;
     if (g_hash_table_contains(l->check->removed, e->name)) { /* Otherwise it may be meant for a new topic. */
-        fact(l, "config", "config/topics/%s", e->name);
+        path_fact(l, "config", l->path);
         add_step(l, STEP_COPY, -1, "{config}");
         add_step(l, STEP_WRITE, -1, "rm -f {config}");
     }

@@ -298,19 +298,23 @@ static void check_removals(struct check *c)
 
 /* ---- metadata caches ---- */
 
+struct cached_topic {
+    const struct topic_readings *topic;
+    const char *brokers; /* their ids, with commas */
+};
+
 static bool is_only_cached(struct look *l)
 {
-    const struct topic_readings *t = l->thing;
+    const struct cached_topic *cached = l->thing;
+    const struct topic_readings *t = cached->topic;
     for (size_t i = 0; i < t->n; i++)
         if (t->of[i].exists)
             return false;
     if (!is_absence_known(l->check) || !confirm_deleted(l->check, t->name, /* may_be_cached= */ true))
         return false;
-    for (guint b = 0; b < l->check->survey->brokers->len; b++) {
-        const struct surveyed_broker *broker = l->check->survey->brokers->pdata[b];
-        if (g_ptr_array_find_with_equal_func(broker->cached_topics, t->name, g_str_equal, NULL))
-            add_step(l, STEP_RESTART, broker->id, "");
-    }
+    g_auto(GStrv) ids = g_strsplit(cached->brokers, ",", -1);
+    for (char **id = ids; *id; id++)
+        add_step(l, STEP_RESTART, (int32_t)g_ascii_strtoll(*id, NULL, 10), "");
     note_removed(l, t->name);
     return give_source(l);
 }
@@ -355,7 +359,8 @@ static void check_caches(struct check *c, GHashTable *topics)
         g_autofree char *brokers = g_strconcat(strchr(list, ',') ? "brokers " : "broker ", list, NULL);
         g_autofree char *path = path_join("/brokers/topics", topic), *file = name_encode_path(topic);
         struct look l;
-        begin_look(&l, c, path, find_readings(c, topics, topic));
+        const struct cached_topic cached = {find_readings(c, topics, topic), list};
+        begin_look(&l, c, path, &cached);
         phrase(&l, "brokers", brokers);
         fact(&l, "config", "config/topics/%s", file);
         if (c->dialect.admin_api)

@@ -367,7 +367,7 @@ static void check_partition(struct check *c, const char *parent, struct partitio
     if (p->state.controller_epoch > c->epoch && c->above_epoch++ == 0)
         c->first_above = g_strdup(path);
     c->highest_epoch = MAX(c->highest_epoch, p->state.controller_epoch);
-    fact(&l, "dir", "%s", dir + 1);
+    path_fact(&l, "dir", dir);
     if (!LOOK_AT(&l, forms))
         LOOK_AT(&l, contents);
     document_clear(&p->doc);

@@ -2,6 +2,7 @@
 
 #include <string.h>
 #include <cjson/cJSON.h>
+#include "controller/check/steps.h"
 #include "fs/base/text.h"
 
 enum { SHOWN_OF_A_RULE = 20 };
@@ -139,6 +140,32 @@ char *report_text(const struct check_report *r, bool colour)
     for (guint i = 0; i < steps->len; i++)
         g_string_append_printf(out, "      %s\n", (char *)steps->pdata[i]);
     return g_string_free(out, FALSE);
+}
+
+bool finding_is_leftover(const struct finding *f)
+{
+    static const char *const leftovers[] = {"log-dir-leftover", "log-dir-stray", "topic-cache-leftover",
+            "partition-cache-leftover", "topic-config-orphan", "delete-marker-left", "log-dir-undeleted", NULL};
+    return g_strv_contains(leftovers, f->rule);
+}
+
+char *report_unrepaired(const struct check_report *r)
+{
+    g_autoptr(GString) out = g_string_new(NULL);
+    for (guint i = 0; i < r->steps->len; i++) {
+        const struct step *step = &g_array_index(r->steps, struct step, i);
+        if (step->kind == STEP_AWAITED)
+            g_string_append_printf(out, "a partition has no leader until broker %d starts: touch brokers/ids/%d\n",
+                    step->broker, step->broker);
+    }
+    for (guint i = 0, shown = 0; i < r->findings->len && shown < SHOWN_OF_A_RULE; i++) {
+        const struct finding *f = finding_at(r, i);
+        if (f->level == CHECK_ERROR || finding_is_leftover(f) || g_str_equal(f->rule, "delete-held")) {
+            append_finding(out, f, /* colour= */ false);
+            shown++;
+        }
+    }
+    return out->len > 0 ? g_strndup(out->str, out->len - 1) : NULL;
 }
 
 /* ---- JSON ---- */

@@ -13,3 +13,7 @@ guint report_count(const struct check_report *r, unsigned levels);
 char *report_text(const struct check_report *r, bool colour);
 /* For programs: everything, a finding a line. */
 char *report_json(const struct check_report *r);
+/* Returns whether the finding is about what remains of a deleted topic or a moved replica. */
+bool finding_is_leftover(const struct finding *f);
+/* Returns what keeps a report without a sequence from counting as repaired, to be freed, or NULL. */
+char *report_unrepaired(const struct check_report *r);

@@ -138,7 +138,9 @@ static void restore_assignment(struct look *l, const struct topic *t, const char
     }
     g_autoptr(Bytes) text = topic_assignment_encode(a);
     fact(l, "assignment", "%s", text->data);
-    add_step(l, STEP_WRITE, -1, "printf %s {assignment} > brokers/topics/{topic}/.data");
+    g_autofree char *path = path_join("/brokers/topics", t->name);
+    path_fact(l, "topic_node", path);
+    add_step(l, STEP_WRITE, -1, "printf %s {assignment} > {topic_node}/.data");
 }
 
 bool restore_leader(struct look *l, const struct topic *t, const struct partition_assignment *p)
@@ -269,13 +271,13 @@ static void check_partition_roles(struct check *c, const char *topic_path, struc
         fact(&l, "epoch", "%d", MAX(c->epoch, 0));
         if (!p->has_state)
             phrase(&l, "missing", "");
-        fact(&l, "dir", "%s", dir + 1);
+        path_fact(&l, "dir", dir);
         if ((!only_directories || p->topic->deleted) && c->survey->set_aside && c->epoch > 0 &&
                 p->state.controller_epoch > c->epoch)
             lower_controller_epoch(&l, p);
         bool is_found = LOOK_AT(&l, directories);
         l.path = path;
-        fact(&l, "dir", "%s", dir + 1);
+        path_fact(&l, "dir", dir);
         if (!only_directories && (!is_found || !p->has_state)) /* An election would take any replica for the ISR. */
             is_found |= LOOK_AT(&l, states);
         c->role_findings += is_found;

@@ -52,6 +52,11 @@ bool phrase(struct look *l, const char *name, const char *words)
     return add_fact(l, name, g_strdup(words), /* ours= */ true);
 }
 
+void path_fact(struct look *l, const char *name, const char *path)
+{
+    add_fact(l, name, name_encode_path(path + 1), /* ours= */ false);
+}
+
 bool certain(struct look *l)
 {
     return phrase(l, "certain", "");
@@ -76,29 +81,6 @@ static const struct fact *find_fact(const struct look *l, const char *name, size
 }
 
 /* ---- texts ---- */
-
-/* As one word of a shell: as it is, in quotes, or, with control characters, as $'...'. */
-static void append_quoted(GString *out, const char *text)
-{
-    static const char safe[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./:,@+=%";
-    g_autoptr(GString) printable = g_string_new(NULL);
-    size_t len = strlen(text);
-    text_append_printable(printable, text, len);
-    if (strspn(text, safe) == len) {
-        g_string_append(out, text);
-    } else if (strcmp(printable->str, text) == 0) {
-        g_autofree char *quoted = g_shell_quote(text);
-        g_string_append(out, quoted);
-    } else {
-        g_string_append(out, "$'");
-        for (const unsigned char *c = (const unsigned char *)text; *c; c++)
-            if (*c < 0x20 || *c >= 0x7F || *c == '\'' || *c == '\\')
-                g_string_append_printf(out, "\\%03o", *c);
-            else
-                g_string_append_c(out, (char)*c);
-        g_string_append_c(out, '\'');
-    }
-}
 
 static void append_printable(GString *out, const char *text)
 {
@@ -169,7 +151,7 @@ bool is_running(const struct check *c, int32_t broker)
 
 static void append_step(struct check *c, enum step_kind kind, int32_t broker, char *text)
 {
-    const struct step step = {kind, broker, text};
+    const struct step step = {.kind = kind, .broker = broker, .text = text};
     if (dialect_has_znodes(&c->dialect))
         g_array_append_val(c->steps, step);
     else
@@ -179,6 +161,15 @@ static void append_step(struct check *c, enum step_kind kind, int32_t broker, ch
 void add_step(struct look *l, enum step_kind kind, int32_t broker, const char *text)
 {
     append_step(l->check, kind, broker, expand(l, text, append_quoted));
+}
+
+void block_election(struct look *l, const char *unless, const char *text)
+{
+    GArray *steps = l->check->steps;
+    guint n = steps->len;
+    add_step(l, STEP_BLOCKS_ELECTION, -1, text);
+    if (steps->len > n)
+        g_array_index(steps, struct step, n).unless = expand(l, unless, append_quoted);
 }
 
 void set_aside(struct look *l, int32_t broker)
@@ -269,7 +260,7 @@ static void add_finding(struct look *l, const struct rule *rule, guint first_ste
     add_steps_of_cure(l, rule, f);
     for (guint i = first_step; i < l->check->steps->len; i++) {
         enum step_kind kind = g_array_index(l->check->steps, struct step, i).kind;
-        f->has_steps |= kind != STEP_BLOCKS_ELECTION && kind != STEP_BLOCKS_START;
+        f->has_steps |= kind > STEP_AWAITED && kind != STEP_BLOCKS_START;
     }
     g_ptr_array_add(l->check->findings, f);
 }

@@ -137,6 +137,8 @@ bool fact(struct look *l, const char *name, const char *fmt, ...) __attribute__(
 
 /* The same for words of our own, which are no single word for a shell. */
 bool phrase(struct look *l, const char *name, const char *words);
+/* Gives the place of a znode in the mount as a fact. */
+void path_fact(struct look *l, const char *name, const char *path);
 /* Gives the empty fact `certain`, which stands in cures that are safe only where a rule has looked at more. */
 bool certain(struct look *l);
 /* Gives the usual `wait` for these brokers, such as "3" or "3,4". Returns true. */
@@ -144,6 +146,8 @@ bool wait_for(struct look *l, const char *brokers);
 
 /* Adds a step to the sequence. `text` can have places for facts. The step is dropped if the rule's finding is. */
 void add_step(struct look *l, enum step_kind kind, int32_t broker, const char *text);
+/* Adds a STEP_BLOCKS_ELECTION that lets the sequence go on if the command `unless` succeeds. */
+void block_election(struct look *l, const char *unless, const char *text);
 /* Adds the steps that move the directory in the fact `dir` out of the broker's log dir. */
 void set_aside(struct look *l, int32_t broker);
 /* Is this broker registered? Unlike is_live(), it knows when all hosted brokers are stopped. */
@@ -198,5 +202,6 @@ void check_access(struct check *c);
 void check_foreign_forms(struct check *c); /* after all that can find a value to be broken */
 void check_leftovers(struct check *c);
 void check_held_names(struct check *c);
-/* Keeps the steps of all other rules from causing an unclean election in a hosted partition that has no leader. */
+/* If the other rules have added steps, starts the hosted brokers that partitions wait for, and prevents unclean
+ * elections. */
 void check_unclean_elections(struct check *c);

@@ -1,6 +1,7 @@
 #include "controller/check/steps.h"
 
 #include <stdarg.h>
+#include <string.h>
 #include "controller/check/survey.h"
 #include "fs/base/text.h"
 
@@ -20,6 +21,37 @@ struct sequence {
 static void clear_step(gpointer step)
 {
     g_free(((struct step *)step)->text);
+    g_free(((struct step *)step)->unless);
+}
+
+void append_quoted(GString *out, const char *text)
+{
+    static const char safe[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./:,@+=%";
+    g_autoptr(GString) printable = g_string_new(NULL);
+    size_t len = strlen(text);
+    text_append_printable(printable, text, len);
+    if (strspn(text, safe) == len) {
+        g_string_append(out, text);
+    } else if (strcmp(printable->str, text) == 0) {
+        g_autofree char *quoted = g_shell_quote(text);
+        g_string_append(out, quoted);
+    } else {
+        bool needs_bash = text[len - 1] == '\n'; /* A command substitution would drop it. */
+        g_string_append(out, needs_bash ? "$'" : "\"$(printf -- '");
+        for (const unsigned char *c = (const unsigned char *)text; *c; c++)
+            if (*c < 0x20 || *c >= 0x7F || strchr("'\\%", *c))
+                g_string_append_printf(out, "\\%03o", *c);
+            else
+                g_string_append_c(out, (char)*c);
+        g_string_append(out, needs_bash ? "'" : "')\"");
+    }
+}
+
+static char *quote(const char *text)
+{
+    GString *out = g_string_new(NULL);
+    append_quoted(out, text);
+    return g_string_free(out, FALSE);
 }
 
 GArray *steps_new(void)
@@ -52,12 +84,36 @@ G_GNUC_PRINTF(2, 3) static void add_line(struct sequence *s, const char *fmt, ..
     va_end(args);
 }
 
+/* Returns a command that prints the two texts as one line on stderr. The echo of dash would interpret backslashes. */
+static char *say(const char *start, const char *rest)
+{
+    g_autofree char *text = g_strconcat(start, rest, NULL), *word = quote(text);
+    return g_strdup_printf("%s %s >&2", strchr(text, '\\') ? "printf '%s\\n'" : "echo", word);
+}
+
 /* Adds a command that says what a person must do and fails, unless the command `unless` succeeds. */
 static void need_person(struct sequence *s, const char *unless, const char *what)
 {
-    g_autofree char *text = g_strconcat("this needs a person: ", what, NULL);
-    g_autofree char *word = text_shell_word(text);
-    add_line(s, "%s%s{ echo %s >&2; false; }", unless ? unless : "", unless ? " || " : "", word);
+    g_autofree char *command = say("this needs a person: ", what);
+    add_line(s, "%s%s{ %s; false; }", unless ? unless : "", unless ? " || " : "", command);
+}
+
+/* With -o raw, a write fails only at close, which a shell ignores. So `printf [%s] WORD > FILE` is read back. */
+static void add_write(struct sequence *s, const char *command)
+{
+    add_line(s, "%s", command);
+    if (!g_str_has_prefix(command, "printf "))
+        return;
+    const char *word = command + strlen(g_str_has_prefix(command, "printf %s ") ? "printf %s " : "printf "),
+               *end = word;
+    for (bool is_quoted = false; *end && (is_quoted || !g_str_has_prefix(end, " > ")); end++) {
+        is_quoted ^= *end == '\'';
+        end += !is_quoted && *end == '\\';
+    }
+    const char *file = end + strspn(end, " >");
+    g_autofree char *test = g_strdup_printf("[ \"$(cat %s)\" = %.*s ]", file, (int)(end - word), word);
+    g_autofree char *what = g_strdup_printf("%s was not written; see .state/errors", file);
+    need_person(s, test, what);
 }
 
 /* ---- brokers ---- */
@@ -95,7 +151,7 @@ static bool add_conditions(struct sequence *s, const struct surveyed_broker *b, 
     }
     /* A broker would make empty replicas in the place of a disk that is not mounted. */
     for (guint i = 0; s->set_aside && starts && i < b->unread_dirs->len; i++) {
-        g_autofree char *dir = text_shell_word(b->unread_dirs->pdata[i]);
+        g_autofree char *dir = quote(b->unread_dirs->pdata[i]);
         g_autofree char *test = g_strdup_printf("[ -f %s/meta.properties ]", dir);
         g_autofree char *what = g_strdup_printf("restore the log dir %s, and start broker %d", dir, id);
         need_person(s, test, what);
@@ -118,6 +174,8 @@ static bool add_broker(struct sequence *s, int32_t id, bool runs)
     FOREACH_STEP (step, s)
         if (step->kind == STEP_SET_ASIDE && step->broker == id)
             add_set_aside(s, step);
+        else if (step->kind == STEP_RESTORE && step->broker == id)
+            add_write(s, step->text);
     if (starts && s->set_aside)
         add_line(s, "touch brokers/ids/%d && " SETTLE " && [ -e brokers/ids/%d ]", id, id);
     else if (starts)
@@ -128,16 +186,16 @@ static bool add_broker(struct sequence *s, int32_t id, bool runs)
 /* The stopped brokers come first, so that their replicas can lead while the others restart. */
 static bool add_brokers(struct sequence *s)
 {
-    g_autoptr(GHashTable) done = g_hash_table_new(NULL, NULL);
+    g_autoptr(GHashTable) restarted = g_hash_table_new(NULL, NULL), done = g_hash_table_new(NULL, NULL);
+    FOREACH_STEP (step, s)
+        if (step->kind == STEP_RESTART)
+            g_hash_table_add(restarted, GINT_TO_POINTER(step->broker));
     for (int runs = 0; runs <= 1; runs++)
         FOREACH_STEP (step, s)
             if (step->kind >= STEP_SET_ASIDE && step->kind <= STEP_RESTART &&
-                    !g_hash_table_contains(done, GINT_TO_POINTER(step->broker)) &&
-                    has_step(s, STEP_RESTART, step->broker) == runs) {
-                g_hash_table_add(done, GINT_TO_POINTER(step->broker));
-                if (!add_broker(s, step->broker, runs))
-                    return false;
-            }
+                    g_hash_table_contains(restarted, GINT_TO_POINTER(step->broker)) == runs &&
+                    g_hash_table_add(done, GINT_TO_POINTER(step->broker)) && !add_broker(s, step->broker, runs))
+                return false;
     return true;
 }
 
@@ -154,50 +212,80 @@ static void add_copy(struct sequence *s, const struct step *step)
                 step->broker);
 }
 
+static void add_block(struct sequence *s, const struct step *step)
+{
+    need_person(s, step->unless, step->text);
+}
+
+static void add_command(struct sequence *s, const struct step *step)
+{
+    add_write(s, step->text);
+}
+
+/* This is said before the change, so that it is known however the sequence ends. */
+static void announce_restore(struct sequence *s, const struct step *step)
+{
+    g_ptr_array_add(
+            s->lines, say("if the steps stop half way, restore this setting once the partitions have their leaders: ",
+                              step->text));
+}
+
+static void add_restore(struct sequence *s, const struct step *step)
+{
+    if (!s->set_aside)
+        add_line(s, "# when those brokers lead: %s", step->text);
+    else if (step->broker < 0)
+        add_write(s, step->text);
+}
+
+static void add_all(struct sequence *s, enum step_kind kind, void (*add)(struct sequence *s, const struct step *step))
+{
+    FOREACH_STEP (step, s)
+        if (step->kind == kind)
+            add(s, step);
+}
+
 /* Several rules can add the same step. */
-static void add_all(struct sequence *s, enum step_kind kind)
+static void drop_repeated(GArray *steps)
 {
     g_autoptr(GHashTable) seen = text_set_new();
-    FOREACH_STEP (step, s) {
-        if (step->kind != kind || !g_hash_table_add(seen, g_strdup_printf("%d %s", step->broker, step->text)))
-            continue;
-        if (kind == STEP_COPY)
-            add_copy(s, step);
-        else if (kind == STEP_BLOCKS_ELECTION)
-            need_person(s, NULL, step->text);
-        else
-            add_line(s, "%s", step->text);
+    struct step *all = (void *)steps->data;
+    guint kept = 0;
+    for (guint i = 0; i < steps->len; i++) {
+        const struct step step = all[i];
+        if (g_hash_table_add(seen, g_strdup_printf("%d %d %s", step.kind, step.broker, step.text))) {
+            all[i] = all[kept];
+            all[kept++] = step;
+        }
     }
+    g_array_set_size(steps, kept);
 }
 
 GPtrArray *steps_sequence(GArray *steps, const struct survey *survey)
 {
-    g_autofree char *set_aside = survey->set_aside ? text_shell_word(survey->set_aside) : NULL;
+    g_autofree char *set_aside = survey->set_aside ? quote(survey->set_aside) : NULL;
     struct sequence s = {steps, survey, g_ptr_array_new_with_free_func(g_free), set_aside};
     for (guint i = 0; set_aside && !survey->has_roles && has_step(&s, STEP_ELECT, -1) && i < survey->brokers->len;
             i++) {
         const struct surveyed_broker *b = survey->brokers->pdata[i]; /* An election takes a running broker. */
         if (b->is_stopped)
-            g_array_append_vals(steps, &(struct step){STEP_START, b->id, g_strdup("")}, 1);
+            g_array_append_vals(steps, &(struct step){STEP_START, b->id, g_strdup(""), NULL}, 1);
     }
+    drop_repeated(steps);
     g_array_sort(steps, compare_steps);
     /* A restart elects too, if it is the controller's broker. */
     if (has_step(&s, STEP_ELECT, -1) || has_step(&s, STEP_RESTART, -1))
-        add_all(&s, STEP_BLOCKS_ELECTION);
+        add_all(&s, STEP_BLOCKS_ELECTION, add_block);
     if (set_aside && (has_step(&s, STEP_COPY, -1) || has_step(&s, STEP_SET_ASIDE, -1)))
         add_line(&s, "aside=$(mkdir -p %s && mktemp -d %s/\"$(date +%%Y%%m%%d-%%H%%M%%S)\"-XXX)", set_aside, set_aside);
-    add_all(&s, STEP_COPY);
+    add_all(&s, STEP_COPY, add_copy);
+    add_all(&s, STEP_RESTORE, announce_restore);
     if (!survey->is_hosted && has_step(&s, STEP_WRITE, -1))
         add_line(&s, "# on a live cluster, this needs -o raw:");
-    add_all(&s, STEP_WRITE);
+    add_all(&s, STEP_WRITE, add_command);
     if (has_step(&s, STEP_ELECT, -1))
         add_line(&s, "rm -f controller%s", set_aside ? " && " SETTLE : "");
-    if (add_brokers(&s) && has_step(&s, STEP_RESTORE, -1) && !set_aside) {
-        FOREACH_STEP (step, &s)
-            if (step->kind == STEP_RESTORE)
-                add_line(&s, "# when those brokers lead: %s", step->text);
-    } else {
-        add_all(&s, STEP_RESTORE);
-    }
+    if (add_brokers(&s))
+        add_all(&s, STEP_RESTORE, add_restore);
     return s.lines;
 }

@@ -72,6 +72,9 @@ static bool is_given_up(struct look *l)
         c->role_findings += is_held;
         leader_and_isr_clear(&state);
     }
+    const char *injected = g_hash_table_lookup(c->survey->injected, topic);
+    if (injected && phrase(l, "injected", injected))
+        add_step(l, STEP_BLOCKS_ELECTION, -1, "{injected}");
     return is_held && certain(l);
 }
 
@@ -83,7 +86,8 @@ static bool will_be_held(struct look *l)
 static const struct rule deletions[] = {
         {"delete-held", CHECK_NOTE, COST_CONTROLLER, is_given_up,
                 "the controller does not go on with the deletion; the next controller tries again",
-                .cures = {"# .state/topics/{entry}/deletion may name a cause that must be removed first\n" THEN_ELECT}},
+                .cures = {"# {injected}\n",
+                        "# .state/topics/{entry}/deletion may name a cause that must be removed first\n" THEN_ELECT}},
 };
 
 static const struct rule names[] = {

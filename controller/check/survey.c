@@ -104,6 +104,7 @@ struct surveyed_replica *survey_add_replica(struct survey *s, int32_t broker, co
             .partition = partition,
             .broker = broker,
             .leader_epoch = LEADER_EPOCH_NONE,
+            .log_epoch = LEADER_EPOCH_NONE,
             .cached_leader = LEADER_NONE,
             .partition_epoch = -1};
     while (last && last->next)
@@ -174,6 +175,7 @@ struct survey *survey_new(void)
     s->replicas = g_hash_table_new_full(hash_partition, is_same_partition, free_replicas, NULL);
     s->names = g_string_chunk_new(1024);
     s->held = text_set_new();
+    s->injected = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     s->roles_zxid = INT64_MAX;
     return s;
 }
@@ -189,6 +191,7 @@ void survey_free(struct survey *s)
     g_clear_pointer(&s->assignments, g_hash_table_unref);
     g_hash_table_unref(s->named);
     g_hash_table_unref(s->held);
+    g_hash_table_unref(s->injected);
     g_free(s->set_aside);
     g_free(s);
 }

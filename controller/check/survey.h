@@ -21,14 +21,14 @@ struct surveyed_broker {
     bool has_cache;           /* a real broker has listed its cached topics */
     bool has_roles;           /* the survey has its replicas */
     /* The rest is known only of a hosted broker. */
-    bool is_stopped, is_paused, has_offline_dir;
+    bool is_stopped, is_paused, has_offline_dir, is_replication_paused;
     GHashTable *cached_sizes;  /* each of cached_topics -> its number of partitions */
     int64_t stop_zxid;         /* as in struct hosted_view */
     GPtrArray *unread_dirs;    /* char*: log dirs that have failed, or have no meta.properties */
     int64_t last_notification; /* it ignores numbers up to this one, and the mount gives such numbers; otherwise -1 */
 };
 
-/* What a running broker does with one replica. Of a stopped hosted broker, it has only the id and the log dir. */
+/* What a running broker does with one replica. Of a stopped hosted broker, it has only what its disk shows. */
 struct surveyed_replica {
     const char *topic;
     int32_t partition, broker;
@@ -42,7 +42,11 @@ struct surveyed_replica {
     struct broker_ids *replicas, *isr; /* of a leader; NULL if unknown */
     char topic_id[23];                 /* "" if unknown */
     char *log_dir;                     /* NULL if unknown */
-    struct surveyed_replica *next;     /* of the same partition */
+    /* These are read from a hosted log's files, if no replica that has a directory leads the partition. */
+    bool is_log_unread;
+    int32_t log_epoch; /* the last leader epoch in the log, or LEADER_EPOCH_NONE */
+    int64_t log_end;
+    struct surveyed_replica *next; /* of the same partition */
 };
 
 /* What the brokers said when they were asked for a topic by name. */
@@ -69,6 +73,7 @@ struct survey {
     GStringChunk *names;     /* their topics */
     bool has_roles;          /* some broker has */
     GHashTable *held;        /* a topic's name -> its enum held_topic, as a hosted controller tells */
+    GHashTable *injected;    /* a topic's name -> why its deletion waits, if a line of .state/faults holds it */
     char *set_aside;         /* where leftovers go; NULL unless the brokers are those of a mount */
     bool is_unclean;         /* a hosted broker allows unclean elections by default */
     int64_t roles_zxid;      /* of a mounted tree before the roles were read; otherwise INT64_MAX */

@@ -190,6 +190,8 @@ static void check_topic(struct check *c, const char *name, GHashTable *ids)
     if (!t.deleted && !is_unmarked)
         check_partitions(c, path, &t);
     check_roles(c, path, &t, /* only_directories= */ t.deleted || is_unmarked);
+    if (!t.deleted && !is_unmarked)
+        check_missing_directories(c, path, &t);
     check_waiting_work(c, path, &t);
     document_clear(&t.doc);
     topic_assignment_free(t.assignment);

@@ -66,6 +66,8 @@ bool give_state_of_leader(struct look *l, const struct topic *t, const struct pa
 bool restore_leader(struct look *l, const struct topic *t, const struct partition_assignment *p);
 /* Returns whether the topic is being deleted although it has no marker, and adds that finding. */
 bool check_unmarked_deletion(struct check *c, const char *path, const struct topic *t);
+/* Adds the finding about hosted replicas that have lost their directories. Its writes must follow all others. */
+void check_missing_directories(struct check *c, const char *path, const struct topic *t);
 /* NULL: the partition has none. */
 const struct state_node *find_state(const struct topic *t, int32_t partition);
 

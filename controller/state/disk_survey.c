@@ -2,8 +2,8 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <string.h>
 #include <unistd.h>
-#include "controller/check/survey.h"
 #include "controller/disk/listing.h"
 #include "controller/disk/log_dir.h"
 #include "controller/disk/log_names.h"
@@ -68,4 +68,24 @@ char *disk_survey_read(struct check_log_dir *dir, bool reads_ids, atomic_uint *p
         closedir(entries);
     close(fd);
     return why;
+}
+
+/* leader-epoch-checkpoint has a version, a count, and then a line "EPOCH OFFSET" for each epoch. */
+void disk_survey_read_log(struct surveyed_replica *r)
+{
+    g_autofree char *path = g_strdup_printf("%s/%s-%d", r->log_dir, r->topic, r->partition);
+    g_autoptr(GString) epochs = NULL;
+    struct log_segments segments;
+    int fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    int rc = fd < 0 ? -errno : log_look_at_segments(fd, &segments);
+    if (fd >= 0 && rc == 0) {
+        r->log_end = segments.full ? log_end_offset(fd, segments.last) : 0;
+        rc = log_dir_read_file(fd, "leader-epoch-checkpoint", &epochs);
+    }
+    const char *last = epochs ? strrchr(g_strchomp(epochs->str), '\n') : NULL;
+    if (last && strchr(last, ' '))
+        r->log_epoch = (int32_t)g_ascii_strtoll(last + 1, NULL, 10);
+    r->is_log_unread = rc < 0 && rc != -ENOENT;
+    if (fd >= 0)
+        close(fd);
 }

@@ -1,6 +1,7 @@
 /* Reads what only a hosted cluster has for a snapshot: pending configs, the replicas' directories, `.state/check`. */
 #include <errno.h>
 #include <string.h>
+#include "controller/check/report.h"
 #include "controller/config/manager.h"
 #include "controller/readers/settings.h"
 #include "controller/state/health_reading.h"
@@ -156,8 +157,6 @@ static bool is_unusable(const struct finding *f)
 
 static void count_faults(const struct health_reading *r, const struct survey *survey, struct counted_faults *counted)
 {
-    static const char *const leftovers[] = {"log-dir-leftover", "log-dir-stray", "topic-cache-leftover",
-            "partition-cache-leftover", "topic-config-orphan", "delete-marker-left", "log-dir-undeleted", NULL};
     struct check_report *report = check_with_survey(r->file, survey, NULL);
     bool names_directory = false;
     counted->count = 0;
@@ -165,9 +164,9 @@ static void count_faults(const struct health_reading *r, const struct survey *su
     for (guint i = 0; i < report->findings->len; i++) {
         const struct finding *f = report->findings->pdata[i];
         bool is_stuck = f->has_steps && !g_str_has_prefix(f->rule, "delete-"); /* Another rule reports deletions. */
-        if (f->level != CHECK_ERROR && !is_stuck && !g_strv_contains(leftovers, f->rule) && !is_unusable(f))
+        if (f->level != CHECK_ERROR && !is_stuck && !finding_is_leftover(f) && !is_unusable(f))
             continue;
-        if (repeats_broker_down(r->snapshot, f))
+        if (repeats_broker_down(r->snapshot, f) || g_str_equal(f->rule, "log-dir-replica-missing")) /* find_missing() */
             continue;
         /* A directory that holds up a move or a deletion is the cause that the other problems do not show. */
         if (counted->count++ > 0 && (names_directory || !f->directory))

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <pthread.h>
 #include <stdatomic.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 #include "controller/broker/broker.h"
@@ -88,6 +89,7 @@ static void add_broker(void *disk_scan, const struct hosted_view *b)
     broker->is_stopped = !b->now.core;
     broker->stop_zxid = b->stop_zxid;
     broker->is_paused = b->deletion_paused;
+    broker->is_replication_paused = b->replication_paused;
     s->is_of_copy |= b->is_adopted; /* Adopted log dirs come with a tree from a backup. */
     size_t n_dirs = b->now.core ? b->now.n_log_dirs : b->log_dirs ? b->log_dirs->len : 0;
     for (size_t i = 0; i < n_dirs; i++) {
@@ -163,6 +165,17 @@ static void forget_removed(struct disk_scan *scan)
             g_array_remove_index(undeleted, i);
 }
 
+/* The logs of a partition are compared only if it needs a new leader. */
+static void read_logs(gpointer first, gpointer unused, gpointer disk_scan)
+{
+    for (const struct surveyed_replica *r = first; r; r = r->next)
+        if (r->leads && r->log_dir)
+            return;
+    for (struct surveyed_replica *r = first; r; r = r->next, ((struct disk_scan *)disk_scan)->entries++)
+        if (r->log_dir)
+            disk_survey_read_log(r);
+}
+
 static void *list_log_dirs(void *disk_scan)
 {
     struct disk_scan *scan = disk_scan;
@@ -174,6 +187,7 @@ static void *list_log_dirs(void *disk_scan)
             read_log_dir(scan, broker, broker->log_dirs->pdata[i]);
     }
     hosted_survey_match_logs(scan->survey);
+    g_hash_table_foreach(scan->survey->replicas, read_logs, scan);
     return NULL;
 }
 
@@ -224,6 +238,22 @@ static struct survey *failed_survey(const char *why)
     return s;
 }
 
+static void add_injected_faults(struct survey *s, const struct controller_port *controller)
+{
+    GHashTableIter it;
+    gpointer topic, held;
+    for (g_hash_table_iter_init(&it, s->held); g_hash_table_iter_next(&it, &topic, &held);) {
+        const struct view_request request = {.view = VIEW_DELETION, .topic = topic, .partition = -1, .broker = -1};
+        g_autoptr(GString) why = g_string_new(NULL), text = g_string_new(NULL);
+        if (GPOINTER_TO_INT(held) != HELD_FAILED || controller->show(controller->ctx, &request, why) != 0 ||
+                !strstr(why->str, ".state/faults"))
+            continue;
+        g_string_printf(text, "the deletion of %s is ", (char *)topic);
+        text_append_printable(text, why->str, strcspn(why->str, "\n"));
+        g_hash_table_insert(s->injected, g_strdup(topic), g_strdup(text->str));
+    }
+}
+
 struct survey *hosted_survey(struct mirror *tree, const struct brokers_port *brokers,
         const struct controller_port *controller, struct disk_scan **stuck)
 {
@@ -243,6 +273,7 @@ struct survey *hosted_survey(struct mirror *tree, const struct brokers_port *bro
     const struct view_request request = {.view = VIEW_HELD_TOPICS, .partition = -1, .broker = -1};
     int err = controller->show(controller->ctx, &request, held);
     hosted_survey_add_held(scan->survey, held->str);
+    add_injected_faults(scan->survey, controller);
     if (err == 0)
         err = brokers->inspect(brokers->ctx, -1, add_broker, scan);
     if (err == 0)

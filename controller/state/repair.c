@@ -83,11 +83,11 @@ void read_check(struct state_file *f)
     pthread_mutex_unlock(&s->checking);
 }
 
-/* Returns a digest of the steps, the znodes that they are for, the running brokers and the controller. */
-static char *fingerprint(struct mirror *tree, const struct check_report *report)
+/* Returns a digest of the steps or what is left, the znodes that they are for, the brokers and the controller. */
+static char *fingerprint(struct mirror *tree, const struct check_report *report, const char *unrepaired)
 {
     static const char *const paths[] = {"/brokers/ids", "/controller_epoch"};
-    g_autoptr(GString) all = g_string_new(NULL);
+    g_autoptr(GString) all = g_string_new(unrepaired);
     for (guint i = 0; i < report->sequence->len; i++)
         g_string_append_printf(all, "%s\n", (char *)report->sequence->pdata[i]);
     for (guint i = 0; i < report->findings->len; i++) {
@@ -117,7 +117,8 @@ static void append_steps(GString *out, const struct check_report *report)
     }
     g_string_append(out,
             "# A step can uncover more work: a move that ends now leaves its replica on a stopped broker.\n"
-            "cat .state/settled > /dev/null && KAFKAFS_ROUND=${KAFKAFS_ROUND-}. sh .state/repair\n");
+            "cat .state/settled > /dev/null || fail 'stopped at: cat .state/settled'\n"
+            "KAFKAFS_ROUND=${KAFKAFS_ROUND-}. sh .state/repair\n");
 }
 
 void read_repair(struct state_file *f)
@@ -130,7 +131,9 @@ void read_repair(struct state_file *f)
     pthread_mutex_lock(&f->state->checking);
     struct check_report *report = check_settled(f, &failure);
     pthread_mutex_unlock(&f->state->checking);
-    g_autofree char *digest = fingerprint(f->query->tree, report);
+    g_autofree char *unrepaired = report->sequence->len == 0 ? report_unrepaired(report) : NULL;
+    g_autofree char *left = unrepaired ? text_shell_word(unrepaired) : NULL;
+    g_autofree char *digest = fingerprint(f->query->tree, report, unrepaired);
     g_autofree char *why = failure ? g_strconcat("this needs a person: cannot read the ", failure, NULL) : NULL;
     g_autofree char *word = why ? text_shell_word(why) : NULL;
     if (report->is_adopted) {
@@ -147,6 +150,8 @@ void read_repair(struct state_file *f)
                 digest);
         if (report->sequence->len > 0)
             append_steps(f->text, report);
+        else if (left)
+            g_string_append_printf(f->text, "fail 'this needs a person: '%s\n", left);
         else
             g_string_append(f->text, "# Nothing is stuck.\n");
     }

@@ -203,7 +203,190 @@ needs_person() {
     grep 'unclean.leader.election.enable.*true' "$M/config/topics/a"
 }
 
+# log BROKER REPLICA EPOCH END: the replica gets one batch that ends there, and that last leader epoch.
+log() {
+    python3 -c 'import struct, sys; epoch, end = map(int, sys.argv[1:])
+sys.stdout.buffer.write(struct.pack(">qiibIhi", 0, 49, epoch, 2, 0, 0, end - 1) + bytes(34))' "$3" "$4" \
+        >"$D/$1/$2/00000000000000000000.log"
+    printf '0\n2\n0 0\n%d 1\n' "$3" >"$D/$1/$2/leader-epoch-checkpoint"
+}
+
+# chosen TOPIC: the ISR that the steps write for each partition.
+chosen() {
+    sed -n "s|^ *printf .*\"isr\":\[\(.*\)\]}' > brokers/topics/$1/.*|\1|p" "$M/.state/check" | xargs
+}
+
+# both_stopped FIRST LAST PARTITIONS: topic a has lost its marker, and broker 1 was the last in sync.
+both_stopped() {
+    topic a "$3"
+    kill_broker "$1"
+    kill_broker "$2"
+    delete_topic a
+    rmdir "$M/admin/delete_topics/a"
+    settle
+}
+
+@test "of two stopped replicas with equal logs, the one that stopped last leads, whatever its id" {
+    local last
+    start_kafkafs
+    for last in 2 3; do
+        both_stopped $((5 - last)) $last '{"0":[1,2,3],"1":[3,2,1]}'
+        is "$(chosen a)" "$last $last"
+        remember_events
+        way_out
+        is "$(leaders a 0) $(leaders a 1) $(in_sync a 0)" "$last $last 1,2,3"
+        delete_topic a
+    done
+}
+
+@test "the last leader epoch in a log counts before its end, and that before the order of the stops" {
+    start_kafkafs
+    both_stopped 2 3 '{"0":[1,2,3],"1":[1,2,3],"2":[1,2,3],"3":[1,2,3],"4":[1,2,3],"5":[1,2,3]}'
+    log 2 a-0 10 5 && log 3 a-0 9 90
+    log 2 a-1 9 90 && log 3 a-1 10 5
+    log 2 a-2 4 100 && log 3 a-2 4 99
+    log 2 a-3 4 99 && log 3 a-3 4 100
+    log 2 a-4 4 100 && log 3 a-4 4 100
+    log 2 a-5 1 2 && printf '0\n1\n7 0\n' >"$D/3/a-5/leader-epoch-checkpoint" # An emptied replica has led.
+    is "$(chosen a)" '2 3 2 3 3 2'
+}
+
+@test "a person names the leader if a stopped replica's log cannot be read" {
+    start_kafkafs
+    both_stopped 2 3 '{"0":[1,2,3]}'
+    rm "$D/2/a-0/leader-epoch-checkpoint"
+    mkdir "$D/2/a-0/leader-epoch-checkpoint"
+    unchanged needs_person 'leader-epoch-checkpoint'
+    LEADER_a_0=1 unchanged needs_person 'LEADER_a_0=BROKER'
+    remember_events
+    LEADER_a_0=2 way_out
+    is "$(leaders a 0)" 2
+}
+
+@test "the steps encode a topic's name, and run under dash in a directory with any name" {
+    C=$W/$'it\'s $(a) \\c %s\n\001\xff'
+    start_kafkafs --brokers=3
+    topic %2Edata '{"0":[1,3]}'
+    topic %2Estate '{"0":[2]}'
+    echo unclean.leader.election.enable=true | tee "$M/config/topics/%2Edata" >"$M/config/topics/%2Estate"
+    kill_broker 3
+    delete_topic %2Edata
+    rmdir "$M/admin/delete_topics/%2Edata"
+    rm -r "$M/brokers/topics/%2Estate"
+    settle
+    (cd "$M" && dash .state/repair)
+    is "$(leader %2Edata 0)" 3
+    grep 'unclean.leader.election.enable.*true' "$M/config/topics/%2Edata"
+    ls -d "$C"/set-aside/*/{copy-of-3/.data-0,broker-2/.state-0,config/topics/%2Estate}
+    grep '^nothing found' "$M/.state/check"
+}
+
+# ---- missing directories ----
+
+@test "a broker that lacks a directory is restarted, and does not lead that partition meanwhile" {
+    start_kafkafs
+    topic a '{"0":[2,3],"1":[3,2],"2":[2,3],"3":[3,2],"4":[2]}'
+    settle
+    rm -r "$D"/2/a-[014] "$D"/3/a-[23]
+    is "$(findings)" 'log-dir-replica-missing /brokers/topics/a'
+    remember_events
+    way_out
+    is "$(replicas_on_disk a | wc -w) $(cat "$M"/.state/brokers/[23]/replication | xargs)" '9 running running'
+    is_healthy
+    # Broker 2 restarts first, and has then copied its partitions.
+    sed "1,${SEEN}d" "$M/.state/events" >"$W/events"
+    run -1 grep 'a-[01] leader 2 ' <(sed '/broker 2 running/q' "$W/events")
+    run -1 grep 'a-[23] leader 3 ' <(sed '/broker 3 running/q' "$W/events")
+}
+
+@test "a leader without its directory gives way to a stopped replica" {
+    start_kafkafs
+    topic a '{"0":[2,3]}'
+    echo unclean.leader.election.enable=true >"$M/config/topics/a"
+    kill_broker 3
+    rm -r "$D/2/a-0"
+    remember_events
+    way_out
+    is "$(leaders a 0) $(in_sync a 0)" '3 2,3'
+}
+
+@test "the last leader of a stopped cluster does not return without its directory" {
+    start_kafkafs
+    topic a '{"0":[1,2]}'
+    for broker in 3 2 1; do kill_broker $broker; done
+    rm -r "$D/1/a-0"
+    remember_events
+    way_out
+    is "$(leaders a 0) $(in_sync a 0)" '2 1,2'
+}
+
+# ---- the exit status ----
+
+@test "the steps also start the broker that a partition waits for, and without steps the script names it" {
+    start_kafkafs
+    topic alone '{"0":[3]}'
+    kill_broker 3
+    unchanged needs_person 'touch brokers/ids/3'
+    removed a '{"0":[1]}'
+    way_out
+    is "$(leader alone 0)" 3
+    for broker in 3 2 1; do kill_broker $broker; done
+    unchanged needs_person 'touch brokers/ids/3'
+}
+
+@test "an error or a leftover that has no step fails the script, also one that was read earlier" {
+    start_kafkafs -o raw
+    topic a '{"0":[1]}'
+    settle
+    cp "$M/.state/repair" "$W/repair"
+    store_config topics/a retention.ms=soon
+    needs_person /config/topics/a
+    cd "$M"
+    run -1 sh "$W/repair"
+    store_config topics/a retention.ms=5
+    store_config topics/orphan retention.ms=5
+    needs_person 'topic-config-orphan'
+    rm config/topics/orphan
+    way_out
+}
+
+@test "an injected fault is named, and no controller is elected against it" {
+    local fault='StopReplica error=KAFKA_STORAGE_ERROR broker=2'
+    start_kafkafs
+    topic a '{"0":[1,2]}'
+    echo "$fault" >"$M/.state/faults"
+    delete_topic a
+    unchanged needs_person "$fault"
+    removed b '{"0":[1]}'
+    unchanged needs_person "$fault"
+    echo none >"$M/.state/faults"
+    way_out
+    gone a
+}
+
+@test "a script that stops half way has said how to restore the config" {
+    start_kafkafs
+    topic a '{"0":[1,3]}'
+    echo unclean.leader.election.enable=true >"$M/config/topics/a"
+    kill_broker 3
+    delete_topic a
+    rmdir "$M/admin/delete_topics/a"
+    mv "$D/3" "$W/unplugged"
+    needs_person 'restore the log dir'
+    grep 'unclean.leader.election.enable.*false' "$M/config/topics/a"
+    (cd "$M" && sh -c "$(sed -n 's/.*restore this setting[^:]*: //p' <<<"$output")")
+    grep 'unclean.leader.election.enable.*true' "$M/config/topics/a"
+}
+
 # ---- when it must not go on ----
+
+@test "no election follows a protecting write that has failed unnoticed" {
+    start_kafkafs -o raw
+    unmarked a '{"0":[1,3]}'
+    cd "$M"
+    unchanged run -1 sh -c "$(sed 's/^printf %s [^ ]* > [^ ]*/true/' .state/repair)"
+    [[ $output == *'brokers/topics/a/partitions/0/state was not written'* ]]
+}
 
 @test "a script that was read before a change does nothing" {
     start_kafkafs

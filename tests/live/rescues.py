@@ -54,8 +54,8 @@ def elect(c):
     run_with_election(c, 'rm controller')
 
 
-def start(c, broker):
-    c.servers.start(broker)
+def start(c, *brokers):
+    c.servers.start(*brokers)
     c.connect(c.brokers)
     c.shows('brokers', ' '.join(map(str, c.brokers)))
 
@@ -108,6 +108,23 @@ def follow_steps(c, topic, rule, accepts_loss=False):
             c.sh(line)
 
 
+def printed_steps(c, topic):
+    """Returns the subshell at the end of a report that rescues the topic. Its comments leave the brokers to the caller."""
+    text = c.sh(f'"$KAFKAFS" --check --fail-on= {c.source}')
+    find(f'error delete-unmarked /brokers/topics/{topic}:', text)
+    return text.partition('steps for the whole cluster')[2].partition('\n')[2]
+
+
+def changes_nothing(c, steps, topic, reason):
+    def znodes():
+        with c.servers.session() as session:
+            return [session.read(f'/{path}') for path in ('controller', 'controller_epoch', state_of(topic))]
+    before = znodes()
+    status, text = c.attempt(steps)
+    equal((status, znodes()), (1, before))
+    find(reason, text)
+
+
 def edit(c, path, **fields):
     file = c.root / path
     file.write_text(json.dumps(json.loads(file.read_text()) | fields))
@@ -151,8 +168,54 @@ def a_rescue_after_the_emptied_broker_has_stopped(c):
     stuck_deletion(c, 'late', '2,3')
     kill(c, 2)
     c.sh('rm admin/delete_topics/late')
-    follow_steps(c, 'late', 'delete-unmarked')
+    run_with_election(c, f'export LEADER_late_0=3\n{printed_steps(c, "late")}')
+    start(c, 2, 3)
     works(c, 'late', '2,3')
+
+
+def a_rescue_of_two_stopped_replicas(c, first, last):
+    """The broker that stops last has 50 more messages. The other one returns first, and must not lead."""
+    topics = {f'up-{last}': '1,2,3', f'down-{last}': '3,2,1'}
+    for topic, assignment in topics.items():
+        c.full_topic(topic, assignment, KEPT)
+    kill(c, first)
+    for topic in topics:
+        c.shows(f'isr {topic}', f'1,{last}')
+        c.produce(topic, 50)
+    kill(c, last)
+    for topic in topics:
+        begin_deletion(c, topic)
+    c.sh(' '.join(['rm', *(f'admin/delete_topics/{topic}' for topic in topics)]))
+    steps = printed_steps(c, f'up-{last}')
+    changes_nothing(c, steps, f'down-{last}', 'this needs a person: .*leader-epoch-checkpoint')
+
+    def log_of(broker, topic):
+        directory = c.log_dir(broker) / f'{topic}-0'
+        return int((directory / 'leader-epoch-checkpoint').read_text().split()[-2]), sum(
+            segment.stat().st_size for segment in directory.glob('*.log'))
+    equal([log_of(last, topic) > log_of(first, topic) for topic in topics], [True, True])
+    steps = f'export LEADER_down_2D{last}_0={last}\n{steps}'
+    changes_nothing(c, steps, f'down-{last}', f'export LEADER_up_2D{last}_0=BROKER')
+    run_with_election(c, f'export LEADER_up_2D{last}_0={last}\n{steps}')
+    start(c, first)
+    equal([json.loads(c.read(state_of(topic)))['leader'] for topic in topics], [-1, -1])
+    start(c, last)
+    for topic in topics:
+        works(c, topic, '1,2,3', messages=150)
+
+
+def a_protecting_write_that_fails(c):
+    stuck_deletion(c, 'refused', '1,3')
+    c.sh('rm admin/delete_topics/refused')
+    steps = printed_steps(c, 'refused')
+    with c.servers.session() as session:
+        session.set_writable(f'/{state_of("refused")}', writable=False)
+    changes_nothing(c, steps, 'refused', 'state was not written')
+    with c.servers.session() as session:
+        session.set_writable(f'/{state_of("refused")}', writable=True)
+    run_with_election(c, steps)
+    start(c, 3)
+    works(c, 'refused', '1,3')
 
 
 def one_sequence_rescues_two_topics(c):
@@ -322,6 +385,9 @@ def rescues(run):
             ('a rescue keeps the messages of a stopped broker', rescue, 'alone', '3'),
             ('a rescue keeps them beside an emptied replica', rescue, 'beside', '1,3'),
             ('a rescue keeps them after the emptied broker has stopped', a_rescue_after_the_emptied_broker_has_stopped),
+            ('two stopped replicas, of which the lower id has more', a_rescue_of_two_stopped_replicas, 3, 2),
+            ('two stopped replicas, of which the higher id has more', a_rescue_of_two_stopped_replicas, 2, 3),
+            ('no election follows a protecting write that fails', a_protecting_write_that_fails),
             ('one sequence rescues two topics, whose group has lost its offsets', one_sequence_rescues_two_topics),
             ('control: an election alone loses them', an_election_alone_loses_the_messages),
             ('a marker that is left, and an old directory', a_marker_that_is_left_and_an_old_directory),

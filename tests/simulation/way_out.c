@@ -44,7 +44,8 @@ static struct check_report *check(struct sim *s)
     return check_run(&(struct check_source){.tree = s->tree.mirror, .survey = survey});
 }
 
-/* Knows the three commands that a step can have: printf %s TEXT > FILE, mkdir -p DIRECTORY, and rm [OPTION] PATH. */
+/* Knows the commands that change the tree: printf %s TEXT > FILE, mkdir -p DIRECTORY, and rm [OPTION] PATH. It skips a
+ * pause of replication, which only decides who leads while the brokers restart. */
 static void run_command(struct sim *s, const char *command)
 {
     g_auto(GStrv) words = NULL;
@@ -61,7 +62,7 @@ static void run_command(struct sim *s, const char *command)
         tree_create(&s->tree, path, NULL, 0);
     } else if (strcmp(words[0], "rm") == 0) {
         tree_delete_all(&s->tree, path);
-    } else {
+    } else if (!g_str_has_suffix(path, "/replication")) {
         sim_fail(s, "the simulation does not know the step: %s", command);
     }
 }

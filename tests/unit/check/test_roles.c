@@ -164,9 +164,13 @@ static void test_a_deletion_without_its_marker(void **state)
     expect("no replica was emptied", TOPIC("[3]") STATE(-1, 4, "[3]"), survey, rule,
             "outside its log dirs: LOG_DIR/t-0\n> rm -f controller\n> # start broker 3\n");
     expect("a replica that may have been emptied before it stopped", TOPIC("[3,4]") STATE(-1, 4, "[3]"), survey, rule,
-            "\"leader_epoch\":5,\"isr\":[3,4]}' > brokers/");
+            "\"leader_epoch\":5,\"isr\":['\"${LEADER_t_0:?}\"']}' > brokers/");
+    expect("a person names one first", TOPIC("[4,3]") STATE(-1, 4, "[3]"), survey, rule,
+            "start\n> case ${LEADER_t_0-} in 4|3) ;; *) false ;; esac || { echo 'this needs a person: ");
+    expect("the write is read back", emptied, survey, rule,
+            "/state\n> [ \"$(cat brokers/topics/t/partitions/0/state)\" = '{");
     expect("a replica that a move was still adding", ADDING_4 STATE(-1, 4, "[1]"), survey, rule, "\"isr\":[3]}' > ");
-    expect("a new replica that was in sync", ADDING_4 STATE(-1, 4, "[4]"), survey, rule, "\"isr\":[3,4]}' > ");
+    expect("a new replica that was in sync", ADDING_4 STATE(-1, 4, "[4]"), survey, rule, " in 3|4) ");
     expect("a node that stops elections", TOPIC("[1,3]") STATE(-1, 4, "[1]") "/brokers/ids/x data=1\n", survey, rule,
             "start\n> { echo 'this needs a person: repair brokers-ids-not-number");
     expect("no advice to start the broker", TOPIC("[3]") STATE(-1, 4, "[3]"), survey, "topic-all-replicas-retired",
