@@ -164,7 +164,7 @@ void metrics_append(struct controller *c, const struct view_request *r, GString 
     if (node_is_denied(c, "/brokers/topics")) {
         n.topics = UNKNOWN;
     }
-    if (node_is_denied(c, "/admin/delete_topics")) {
+    if (r->hides_deletions || node_is_denied(c, "/admin/delete_topics")) {
         n.topics_to_delete = n.topics_ineligible = n.replicas_to_delete = n.replicas_ineligible = UNKNOWN;
     }
     if (r->hides_isr) {

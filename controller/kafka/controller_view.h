@@ -51,9 +51,10 @@ struct view_request {
     int32_t partition, broker; /* -1: none */
     bool exists;               /* only asks whether the topic, partition or replica exists */
     struct cluster_kind kind;
-    bool partial;     /* the tree may lack topics or recent changes */
-    bool hides_isr;   /* its cluster lists every replica as in sync */
-    bool needs_moves; /* VIEW_EACH_PARTITION fails if the moves are unknown */
+    bool partial;         /* the tree may lack topics or recent changes */
+    bool hides_isr;       /* its cluster lists every replica as in sync */
+    bool hides_deletions; /* the tree was built from responses or records, so it has no markers */
+    bool needs_moves;     /* VIEW_EACH_PARTITION fails if the moves are unknown */
     /* It runs on the controller's thread. The partitions of a topic follow one another. */
     void (*visit)(void *arg, const struct partition_view *p);
     void *arg;

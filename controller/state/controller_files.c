@@ -1,6 +1,7 @@
 /* The files that show what the controller knows, or what a new one would find in the tree. */
 #include <errno.h>
 #include <string.h>
+#include "controller/kafka/dialect.h"
 #include "controller/readers/inventory.h"
 #include "controller/state/files.h"
 #include "fs/tree/path.h"
@@ -13,6 +14,10 @@ bool show_view(struct state_file *f, struct view_request request, GString *out)
     request.broker = f->broker;
     request.kind = f->query->kind;
     request.hides_isr = f->query->readers->service.hides_isr;
+    if (request.view == VIEW_METRICS && !request.kind.hosted_brokers) {
+        const struct dialect dialect = dialect_of(f->query->tree);
+        request.hides_deletions = !dialect_has_znodes(&dialect);
+    }
     int err = controller->show(controller->ctx, &request, out);
     if (err != 0)
         query_fail(f->query, err, "it depends on a node that cannot be read");

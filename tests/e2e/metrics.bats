@@ -56,14 +56,20 @@ summary kafka_controller_controllerstats_processingtime_seconds_sum{kind="Broker
 END
 }
 
-@test "kafka:// has the same metrics, but no deletions and nothing about a controller that it cannot see" {
+@test "kafka:// has the same metrics, but nothing about deletions or a controller that it cannot see" {
     "$KAFKAFS" --run "kafka://$(<"$M/.state/bootstrap")" -- cat .state/settled .state/metrics >"$W/metrics" 3>&- 4>&-
-    local of_controller='activecontrollercount|controllerstats|controllereventmanager'
+    local of_controller='activecontrollercount|controllerstats|controllereventmanager|todeletecount'
     diff <(grep '^# TYPE' "$M/.state/metrics" | grep -Ev "$of_controller") <(grep '^# TYPE' "$W/metrics")
     has_samples "$W/metrics" <<'END'
 gauge kafka_controller_kafkacontroller_globaltopiccount 2
 gauge kafka_controller_kafkacontroller_globalpartitioncount 4
 gauge kafka_controller_kafkacontroller_reassigningpartitionscount 1
-gauge kafka_controller_kafkacontroller_replicastodeletecount 0
 END
+}
+
+@test "a dump has the deletion gauges only if its source shows deletions" {
+    "$KAFKAFS" --dump "kafka://$(<"$M/.state/bootstrap")" >"$W/of_responses"
+    "$KAFKAFS" --dump "$M" >"$W/of_znodes"
+    count() { "$KAFKAFS" --run "$W/$1" -- cat .state/metrics 3>&- 4>&- | grep -c "^kafka_.*$2"; }
+    is "$(count of_responses globaltopiccount) $(count of_responses todeletecount) $(count of_znodes todeletecount)" '1 0 4'
 }
