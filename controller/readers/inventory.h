@@ -41,6 +41,7 @@ struct partition_info {
     bool is_guess;    /* a clone has estimated `at_time`; its original may have any offset from `start` to `end` */
     bool search_has_missed;   /* the search found nothing, so `at_time` is the start; see empty_searches.h */
     bool search_is_unchecked; /* the search found nothing, and the broker is too old to show whether it has missed */
+    bool hides_newest;        /* the leader did not tell a consumer its newest message, which may be beyond `end` */
     int64_t oldest_ms;        /* the timestamp of the first message that has one; see message_ages.h */
 };
 

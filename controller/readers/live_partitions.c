@@ -33,6 +33,7 @@ void live_send_all(struct query *q, GHashTable *requests, bool large, GPtrArray 
 enum {
     LOG_END = -100,
     LAST_STABLE = -101,
+    HIDDEN_NEWEST = -102, /* MAX_TIMESTAMP with DEBUGGING_REPLICA_ID; see read_hidden_last_writes() */
     AT_TIME = 0,
     LATEST = -1,
     EARLIEST = -2,
@@ -70,29 +71,35 @@ static void send_offset_requests(struct query *q, const struct inventory *v, int
             continue;
         if (timestamp == LOG_END && (p->end < 0 || p->end > p->start))
             continue;
+        if (timestamp == HIDDEN_NEWEST && (!p->hides_newest || p->last_write_ms >= 0))
+            continue;
         if (p->leader < 0) {
             query_fail(q, EIO, "%s-%d has no leader, so its end offset is unknown", t->name, p->id);
             continue;
         }
-        int version = timestamp == MAX_TIMESTAMP ? MAX_TIMESTAMP_VERSION : 1;
+        int version = timestamp == MAX_TIMESTAMP || timestamp == HIDDEN_NEWEST ? MAX_TIMESTAMP_VERSION : 1;
         if (timestamp == LAST_STABLE)
             version = READ_COMMITTED_VERSION;
         struct ListOffsetsRequest *body =
                 live_request_for(requests, p->leader, &ListOffsetsRequest_message, version)->body;
-        body->ReplicaId = CONSUMER_REPLICA_ID;
+        if (body->Topics.n == 0)
+            body->ReplicaId = CONSUMER_REPLICA_ID;
         if (body->Topics.n == 0 || body->Topics.items[body->Topics.n - 1].Name != t->name)
             wire_add(q->memory, body->Topics)->Name = t->name;
         struct ListOffsetsRequest_ListOffsetsPartition *wanted =
                 wire_add(q->memory, body->Topics.items[body->Topics.n - 1].Partitions);
         wanted->PartitionIndex = p->id;
         wanted->Timestamp = timestamp == AT_TIME ? p->time_ms : timestamp;
-        if (timestamp == LOG_END) {
+        if (timestamp == LOG_END || timestamp == HIDDEN_NEWEST) {
             body->ReplicaId = DEBUGGING_REPLICA_ID;
-            wanted->Timestamp = LATEST;
+            wanted->Timestamp = timestamp == LOG_END ? LATEST : MAX_TIMESTAMP;
         } else if (timestamp == LAST_STABLE) {
             body->IsolationLevel = READ_COMMITTED;
             wanted->Timestamp = LATEST;
         } else if (timestamp == AT_TIME) {
+            /* The search must cover the message of the last write, or it would seem to miss it (empty_searches.h). */
+            if (p->hides_newest && p->last_write_ms >= 0)
+                body->ReplicaId = DEBUGGING_REPLICA_ID;
             count_search(q, requests, t, p->leader, sent);
         }
     }
@@ -149,7 +156,8 @@ static void read_offsets(struct query *q, const struct inventory *v, Request *r)
     const struct ListOffsetsRequest *request = r->body;
     const struct ListOffsetsResponse *response = query_response(q, r);
     int64_t timestamp = request->Topics.items->Partitions.items->Timestamp;
-    if (request->ReplicaId == DEBUGGING_REPLICA_ID)
+    bool sees_uncommitted = request->ReplicaId == DEBUGGING_REPLICA_ID;
+    if (sees_uncommitted && timestamp == LATEST)
         timestamp = LOG_END;
     else if (request->IsolationLevel == READ_COMMITTED)
         timestamp = LAST_STABLE;
@@ -164,6 +172,9 @@ static void read_offsets(struct query *q, const struct inventory *v, Request *r)
             *field_of(p, timestamp) = value_of(p, timestamp, told);
             if (timestamp > 0)
                 p->found_ms = told->Timestamp;
+            if (timestamp > 0 && sees_uncommitted)
+                p->at_time = MIN(p->at_time, p->end);
+            p->hides_newest |= timestamp == MAX_TIMESTAMP && told->Offset < 0 && p->end > p->start;
         }
     }
     if (timestamp > 0)
@@ -176,6 +187,22 @@ static void read_offsets(struct query *q, const struct inventory *v, Request *r)
                 query_fail(q, EPROTO, "broker %d returned no %s offset for %s-%d", r->broker,
                         timestamp == LATEST ? "end" : "start", t->Name, p->PartitionIndex);
     }
+}
+
+/* Kafka tells a consumer no timestamp while the newest message is beyond the high watermark, as it mostly is in a busy
+ * partition. DEBUGGING_REPLICA_ID makes the log end the limit. A message that arrives during the lookup is still beyond
+ * that, so this tries several times. It ignores a failure, because other servers need not support that id. */
+static void read_hidden_last_writes(struct query *q, const struct inventory *v)
+{
+    enum { ATTEMPTS = 4 };
+    struct failure earlier = query_take_failure(q);
+    for (int i = 0; i < ATTEMPTS && q->failure.err == 0; i++) {
+        g_autoptr(GPtrArray) sent = g_ptr_array_new();
+        send_offset_requests(q, v, HIDDEN_NEWEST, sent);
+        for (guint k = 0; k < sent->len; k++)
+            read_offsets(q, v, sent->pdata[k]);
+    }
+    q->failure = earlier;
 }
 
 static void ask_for_offsets(struct query *q, struct inventory *v, unsigned which)
@@ -199,6 +226,8 @@ static void ask_for_offsets(struct query *q, struct inventory *v, unsigned which
         send_offset_requests(q, v, MAX_TIMESTAMP, sent);
     while (read < sent->len)
         read_offsets(q, v, sent->pdata[read++]);
+    if (which & OFFSET_LAST_WRITE)
+        read_hidden_last_writes(q, v);
 }
 
 /* Updates the leaders in place, because the caller may have removed partitions from the inventory. Clears the

@@ -41,6 +41,7 @@ static struct inventory prepare_search(struct query *q, partition_list list, int
         p->leader = wanted->log->leader;
         p->end = wanted->end;
         p->last_write_ms = wanted->log->last_write_ms;
+        p->hides_newest = wanted->log->hides_newest;
         p->time_ms = MAX(time_ms, EARLIEST_TIME_MS);
     }
     return v;

@@ -71,6 +71,23 @@ static void test_an_empty_search_deletes_no_later_message(void **state)
     assert_sends(trim_before_message(100, 45), "DeleteRecords [orders [0 100]]\n");
 }
 
+/* Kafka hides the newest timestamp from a consumer here, and only that timestamp shows that the search has missed. */
+static void test_an_empty_search_deletes_no_later_message_of_a_busy_partition(void **state)
+{
+    fake_partition("orders", 0)->start = 50;
+    fake_partition("orders", 0)->uncommitted = 3;
+    fake_mount(MOUNT_WRITE);
+    fake.after = find_nothing_by_time;
+    assert_sends(trim_before_message(40, 1), "");
+}
+
+static void test_a_search_has_not_missed_if_only_uncommitted_messages_are_later(void **state)
+{
+    fake_partition("orders", 0)->uncommitted = 3;
+    fake_mount(MOUNT_WRITE);
+    assert_sends(trim_before_message(100, 45), "DeleteRecords [orders [0 100]]\n");
+}
+
 static void test_one_bad_line_stops_all_lines(void **state)
 {
     fake_set_config("topics/audit", "cleanup.policy", "compact");
@@ -218,6 +235,8 @@ int main(void)
             FAKE_TEST(test_the_end_is_sent_as_a_number),
             FAKE_TEST(test_a_time_keeps_later_messages),
             FAKE_TEST(test_an_empty_search_deletes_no_later_message),
+            FAKE_TEST(test_an_empty_search_deletes_no_later_message_of_a_busy_partition),
+            FAKE_TEST(test_a_search_has_not_missed_if_only_uncommitted_messages_are_later),
             FAKE_TEST(test_one_bad_line_stops_all_lines),
             FAKE_TEST(test_a_position_up_to_the_start_sends_nothing),
             FAKE_TEST(test_the_slowest_group_sets_the_limit),

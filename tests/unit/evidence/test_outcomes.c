@@ -74,6 +74,32 @@ static void test_a_confirmation_that_meets_a_quota_stays_held(void **state)
     assert_contains(fake_take_writes(), "CreateTopics");
 }
 
+static int unanswered_lookups;
+
+/* Kafka has no result if another message arrives while it looks for the newest. */
+static void outrun_lookups(struct fake_call *call)
+{
+    const struct ListOffsetsRequest *request = call->body;
+    if (call->request == &ListOffsetsRequest_message && request->ReplicaId != -1 && unanswered_lookups-- > 0)
+        WIRE_FOREACH (p, ((struct ListOffsetsResponse *)call->response)->Topics.items->Partitions)
+            p->Offset = p->Timestamp = -1;
+}
+
+static void test_the_last_write_of_a_busy_partition_is_a_time(void **state)
+{
+    fake_add_topic("busy", 2, "12", 100)->partitions.items[1].uncommitted = 3;
+    fake_mount(MOUNT_WRITE);
+    fake.after = outrun_lookups;
+    for (int lost = 0; lost < 3; lost++) {
+        unanswered_lookups = lost;
+        const char *rows = fs_read("/.state/topics/busy/offsets");
+        assert_contains(rows, "busy 0 0 100 2");
+        assert_contains(rows, "busy 1 0 100 2");
+    }
+    unanswered_lookups = INT_MAX;
+    assert_contains(fs_read("/.state/topics/busy/offsets"), "busy 1 0 100 -");
+}
+
 /* Together, the two topics take 10,000 records if the key takes one. */
 static guint count_validations(const char *key)
 {
@@ -101,6 +127,7 @@ int main(void)
             FAKE_TEST(test_a_single_topic_is_not_validated_first),
             FAKE_TEST(test_a_quota_that_outlasts_the_deadline_gets_advice),
             FAKE_TEST(test_a_confirmation_that_meets_a_quota_stays_held),
+            FAKE_TEST(test_the_last_write_of_a_busy_partition_is_a_time),
             FAKE_TEST(test_min_isr_takes_two_records_of_a_batch),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
