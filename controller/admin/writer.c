@@ -143,7 +143,9 @@ static void report_failures_with_code(const struct admin *a, Request *r, const G
         advice++;
     g_autofree char *why = r->why;
     r->why = g_strconcat(why, advice->text ? ": " : NULL, advice->text, NULL);
-    report_failure(a, r, unknown, n > 0 ? subject->str : NULL, plan);
+    report_failure(a, r, unknown, n == 1 ? subject->str : NULL, plan);
+    if (n > 1) /* A list comes last, so that it does not push the reason out of sight. */
+        plan_refuse(plan, plan->err, "%s (for %s)", plan->reason, subject->str);
 }
 
 void writer_results(
@@ -169,6 +171,28 @@ void writer_send(
         g_autofree char *name = result->partition >= 0 ? partition_name(result->topic, result->partition) : NULL;
         writer_result(a, r, result, name, plan);
     }
+}
+
+/* The throttle time can be 0 although items were refused. If all were, request_call() has repeated the request until
+ * its deadline, so only a throttle time is a reason to wait longer. */
+bool writer_note_throttle(const struct admin *a, const Request *r, const GArray *results)
+{
+    enum { MIN_PAUSE_MS = 100 };
+    guint refused = 0;
+    for (guint i = 0; i < results->len; i++)
+        refused += g_array_index(results, struct result, i).code == KERR_THROTTLING_QUOTA_EXCEEDED;
+    int32_t ms = MAX(request_throttle_ms(r), refused > 0 && refused < results->len ? MIN_PAUSE_MS : 0);
+    if (ms > 0)
+        a->write->throttled_ms = monotonic_ms() + ms;
+    return refused > 0;
+}
+
+bool writer_outwait_quota(const struct admin *a, const Request *r, const GArray *results)
+{
+    if (!writer_note_throttle(a, r, results))
+        return false;
+    int64_t deadline_ms = query_route(a->write->query, TO_CONTROLLER).deadline_ms;
+    return a->write->is_step ? a->write->throttled_ms != 0 : request_outwait_throttle(r, deadline_ms);
 }
 
 bool writer_suspects_deletion(const struct admin *a, const struct result *result)

@@ -38,6 +38,12 @@ struct error_advice {
 void writer_results(
         const struct admin *a, Request *r, const GArray *results, const struct error_advice *advice, struct plan *plan);
 
+/* Notes in the write until when the controller mutation quota delays requests. Returns whether it has refused items. */
+bool writer_note_throttle(const struct admin *a, const Request *r, const GArray *results);
+/* Does the same, waits, and returns whether the refused items can be sent again. It returns false at once if the
+ * write's deadline is too near. Under --apply, the caller of the operation waits instead. */
+bool writer_outwait_quota(const struct admin *a, const Request *r, const GArray *results);
+
 /* Sends a request that has ValidateOnly set, and refuses the plan unless the cluster accepts it. If the cluster
  * might ignore that flag, the write gets a warning instead. */
 void writer_validate(const struct admin *a, int32_t broker, Request *r, struct plan *plan);

@@ -319,10 +319,11 @@ static void apply_deletions(struct run *r)
 
 static void report_unapplied(const struct run *r)
 {
-    guint made = 0, all = 0;
+    guint made = 0, unknown = 0, all = 0;
     for (guint i = 0; i < r->changes->differences->len; i++) {
         const struct difference *d = r->changes->differences->pdata[i];
         all += d->kind != KIND_MANUAL;
+        unknown += d->in_doubt;
         if (d->in_doubt)
             complain(r->complaints, d->subject->label, "the outcome is unknown, and the cluster may still apply it");
         else if (d->steps_left > 0)
@@ -330,8 +331,11 @@ static void report_unapplied(const struct run *r)
         else
             made += d->is_begun;
     }
-    complain(r->complaints, NULL, "%u of %u changes were applied, and are on stdout. A new --diff shows the rest", made,
-            all);
+    g_autofree char *count =
+            unknown > 0 ? g_strdup_printf("the outcome of %u of %u changes is unknown; %u are known to be applied, and",
+                                  unknown, all, made)
+                        : g_strdup_printf("%u of %u changes were applied, and", made, all);
+    complain(r->complaints, NULL, "%s are on stdout. A new --diff shows the rest", count);
 }
 
 enum apply_result changes_apply(

@@ -61,7 +61,11 @@ GPtrArray *complaints_take(struct complaints *c)
     GPtrArray *lines = g_ptr_array_new_with_free_func(g_free);
     for (struct complaint *next; (next = g_queue_pop_head(&c->all));) {
         g_autofree char *subjects = text_list(next->subjects, MAX_SUBJECTS);
-        g_ptr_array_add(lines, g_strconcat(next->prefix, subjects, *subjects ? ": " : "", next->cause, NULL));
+        /* An error's list comes last, so that it does not push the cause out of sight. */
+        if (next->subjects->len > 1 && !*next->prefix)
+            g_ptr_array_add(lines, g_strdup_printf("%s (for %s)", next->cause, subjects));
+        else
+            g_ptr_array_add(lines, g_strconcat(next->prefix, subjects, *subjects ? ": " : "", next->cause, NULL));
         g_ptr_array_unref(next->subjects);
     }
     g_clear_pointer(&c->by_cause, g_hash_table_unref);

@@ -71,14 +71,14 @@ acls_stay() { grep -q eve "$H/kafka-acl/Topic/orders"; }
     run -1 review
     echo 'AlterClientQuotas drop applied after=1' >"$H/.state/faults"
     run -2 apply
-    says 'config/clients/app, config/clients/x: the outcome is unknown*0 of 4 changes'
+    says 'the outcome is unknown* (for config/clients/app, config/clients/x)*of 2 of 4 changes is unknown; 0 are known'
     is "$(topics); $(rates app x)" 'a b c orders; 500 500'
     echo 'DeleteTopics drop applied' >"$H/.state/faults"
     undo
     is "$(rates app x)" '9000 null'
     run -1 review
     run -2 apply
-    says 'brokers/topics/a, brokers/topics/b: the outcome is unknown*2 of 4 changes'
+    says 'the outcome is unknown* (for brokers/topics/a, brokers/topics/b)*of 2 of 4 changes is unknown; 2 are known'
     is "$(topics) $(count DeleteTopics)" 'c orders 1'
 }
 

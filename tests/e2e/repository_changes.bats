@@ -230,10 +230,10 @@ END
     says 'INVALID_REQUEST*not applied*0 of 4 changes'
     is "$(entries)" 'Allow:anna Deny:eve Deny:mallory'
     fails then.CreateTopics hangup
-    says 'kafka-acl/Topic/orders: applied in part*brokers/topics/new: the outcome is unknown*config/clients/app: not applied'
+    says 'kafka-acl/Topic/orders: applied in part*brokers/topics/new: the outcome is unknown*not applied (for *config/clients/app)'
     is "$(entries)" 'Allow:anna Allow:bert Deny:eve Deny:mallory'
     fails hangup.DeleteAcls ''
-    says 'kafka-acl/Topic/orders: the outcome is unknown*2 of 3 changes'
+    says 'kafka-acl/Topic/orders: the outcome is unknown*of 1 of 3 changes is unknown; 2 are known'
     is "$(kinds applied) $(entries)" 'change brokers/topics/orders,change config/clients/app Allow:bert Deny:eve Deny:mallory'
     run -1 review
     apply

@@ -135,7 +135,7 @@ recreate() { delete_topic "$1" && topic "$1" '{"0":[1]}'; }
     run -1 review
     touch "$P/hangup.DeleteTopics"
     run -2 apply
-    says 'brokers/topics/orders, brokers/topics/spare: the outcome is unknown'
+    says 'the outcome is unknown* (for brokers/topics/orders, brokers/topics/spare)'
     is "$(kinds applied)" 'change brokers/topics/new,change config/clients/app'
     grep eve "$H/kafka-acl/Topic/orders"
     mv "$P"/{hangup,throttle}.DeleteTopics

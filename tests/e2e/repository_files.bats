@@ -297,7 +297,7 @@ END
         | (.a, .b).replication_factor = 2'
     run -2 review
     is "${#lines[@]}" 2
-    says 'topic a (*topic b (*replicas/TOPIC/2*and 280 more: *soon'
+    says 'replicas/TOPIC/2* (for topic a (*topic b (*soon*and 280 more)'
 }
 
 @test "another spelling is no difference, and a directory of the released guide still works" {
@@ -350,7 +350,7 @@ END
     topic team.tmp '{"0":[1]}'
     put "$R/.kafkafsignore" '# ours\r\n*\r\n!/brokers/topics/team.*  # all of them\r\n*.tmp\r\naccess/config/'
     run -2 review
-    says 'line 5: this pattern matches nothing*topic orders*ignores this path'
+    says 'line 5: this pattern matches nothing*ignores this path*topic orders'
     start_proxy
     lack_cluster_permissions
     echo 31 | tee "$P"/error.Describe{Acls,ClientQuotas}

@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.*;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -46,6 +47,8 @@ public final class Judge {
     private Map<String, String> clientSettings;
     private Admin admin;
     private KafkaProducer<String, String> transaction;
+    private FutureTask<Integer> producing;
+    private volatile boolean keepsProducing;
     private final Map<String, Member> members = new HashMap<>();
     private final Map<String, Object> shareConsumers = new HashMap<>();
     private final Map<String, Integer> received = new HashMap<>(); // by the member of each share group
@@ -106,6 +109,8 @@ public final class Judge {
             case "produce" -> produce(name, Integer.parseInt(words.pop()), Integer.parseInt(words.pop()),
                     words.isEmpty() ? MESSAGE_AGE : Duration.ofDays(Long.parseLong(words.pop())));
             case "produce-once" -> produceOnce(name);
+            case "start-producing" -> startProducing(name);
+            case "stop-producing" -> stopProducing();
             case "begin-transaction" -> beginTransaction(name);
             case "abort-transaction" -> abortTransaction();
             case "count" -> count(name, settings());
@@ -376,6 +381,28 @@ public final class Judge {
             producer.send(new ProducerRecord<>(topic, "key", "value")).get();
         }
         return null;
+    }
+
+    /** Sends one message after the other, without waiting for the followers. */
+    private Void startProducing(String topic) {
+        var settings = settings("enable.idempotence=false", "acks=1", "linger.ms=0");
+        keepsProducing = true;
+        producing = new FutureTask<>(() -> {
+            int sent = 0;
+            try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+                for (; keepsProducing; sent++)
+                    producer.send(new ProducerRecord<>(topic, "value")).get();
+            }
+            return sent;
+        });
+        new Thread(producing).start();
+        return null;
+    }
+
+    /** Returns the number of messages that were sent. */
+    private int stopProducing() throws Exception {
+        keepsProducing = false;
+        return producing.get();
     }
 
     /** Writes one old message, and leaves its transaction open. */

@@ -1,13 +1,15 @@
 """What Kafka 4.4 omits or applies elsewhere. Its dedicated controller allows unclean elections, and its brokers do not."""
 import contextlib
 import threading
+from datetime import datetime, timezone
 
 from clusters import LISTENERS, SETTINGS, Bootstrap
 from held import confirm, confirming, hold
 from kafka_users import mount_as
 from kafka_wire import Broker
+from repository import Repository
 from servers import Kraft
-from story import equal, find, scaled, write_json, write_plan
+from story import equal, eventually, find, scaled, write_json, write_plan
 from suite import suite
 
 UNCLEAN = 'unclean.leader.election.enable'
@@ -18,7 +20,7 @@ CLUSTER = 'DESCRIBE CLUSTER kafka-cluster'
 class Uneven(Kraft):
     def properties(self, node):
         own = {self.DEDICATED: {UNCLEAN: 'true'}, 1: {'log.retention.hours': -1}}
-        return {**super().properties(node), **own.get(node, {})}
+        return {**super().properties(node), 'controller.quota.window.num': 1, **own.get(node, {})}
 
 
 def a_move_to_a_shorter_retention_is_held(c):
@@ -96,6 +98,58 @@ def a_single_topic_passes_a_mutation_quota(c):
     c.shows('topics rationed', 'rationed')
 
 
+def a_partly_throttled_batch_is_completed(c):
+    """The quota saves up 10 partitions, and each change has more. So Kafka accepts only one topic of each request."""
+    def have(topics, partitions):
+        for name in topics:
+            c.shows(f'replica-counts {name}', '/'.join('1' * partitions))
+
+    def sized(topics, partitions):
+        return {name: {'partitions': partitions, 'replication_factor': 1} for name in topics}
+    written, applied = ('paced.a', 'paced.b'), ('paced.c', 'paced.d')
+    c.given('set-password applier secret', *(f'allow applier ALL TOPIC {name}' for name in applied),
+            *(f'set-quota user={user} controller_mutation_rate=10' for user in ('paced', 'applier')))
+    with mount_as(c, 'paced', 'none', *(f'ALL TOPIC {name}' for name in written)) as m:
+        for partitions in 11, 22:
+            m.sh(write_json({'topics': sized(written, partitions)}, '.state/admin/topics'))
+            have(written, partitions)
+        m.sh(write_json({'version': 1, 'topics': written}, 'admin/delete_topics/.data'))
+    for name in written:
+        c.shows(f'topics {name}', 'none')
+    r = Repository(c, 'applier', '*\n!brokers/topics/paced.*\n')
+    for partitions in 11, 22:
+        r.topics(sized(applied, partitions))
+        r.review()
+        r.apply()
+        have(applied, partitions)
+    r.delete(*applied)
+    r.review()
+    r.apply()
+    for name in applied:
+        c.shows(f'topics {name}', 'none')
+
+
+def the_last_write_of_a_busy_topic_is_a_time(c):
+    def now():
+        return datetime.now(timezone.utc).strftime('%Y-%m-%dT%H:%M:%SZ')
+
+    def is_hidden_from_the_judge():
+        _, _, _, end, last_write = c.rows('offset-rows busy')[0]
+        assert int(end) > 0 and last_write == '-', (end, last_write)
+    c.topic('busy', '1,2')
+    began = now()
+    equal(c.ask('start-producing busy'), 'none')
+    try:
+        eventually(is_hidden_from_the_judge)
+        times = [c.read('.state/topics/busy/offsets').split()[-1] for _ in range(scaled(100, 2000))]
+        times.append(find(r'^busy \S+ \S+ (\S+)', c.read('.state/tables/topics')))
+    finally:
+        sent = c.ask('stop-producing')
+    equal([time for time in times if not began <= time <= now()], [])
+    c.shows('offset-rows busy', f'busy 0 0 {sent} {c.read(".state/topics/busy/offsets").split()[-1]}')
+    c.given('delete busy')
+
+
 def begin_outage(c):
     c.full_topic('exposed', '2')
     c.full_topic('asleep', '2', f'retention.ms=-1 {UNCLEAN}=false')
@@ -157,7 +211,8 @@ def evidence(run):
     c.attach()
     for step in (a_move_to_a_shorter_retention_is_held, lists_stay_complete_for_users_with_few_acls,
                  a_group_is_listed_right_after_its_coordinator_changes, groups_are_listed_while_commits_cannot_be_replicated,
-                 a_single_topic_passes_a_mutation_quota, begin_outage, the_controllers_unclean_elections_count,
+                 a_single_topic_passes_a_mutation_quota, a_partly_throttled_batch_is_completed,
+                 the_last_write_of_a_busy_topic_is_a_time, begin_outage, the_controllers_unclean_elections_count,
                  uncommitted_messages_are_not_zero, only_a_confirmed_min_isr_strands_a_partition, end_outage,
                  a_user_who_cannot_describe_configs_notices_the_wrong_broker):
         run.test(f'evidence: {step.__name__.replace("_", " ")}', step, c)

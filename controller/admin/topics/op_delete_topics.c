@@ -7,7 +7,6 @@
 #include "controller/admin/writer.h"
 #include "controller/kafka/znode_edits.h"
 #include "controller/readers/settings.h"
-#include "fs/base/clock.h"
 #include "fs/base/units.h"
 #include "fs/tree/path.h"
 
@@ -285,22 +284,19 @@ static bool send_due(const struct admin *a, const GPtrArray *all)
     g_autoptr(GArray) results =
             writer_call_each(a, TO_CONTROLLER, r, plans->len, body->TopicNames.items, (struct plan **)plans->pdata);
     g_autoptr(GHashTable) index = index_results(results);
-    bool again = false;
-    if (a->write->is_step && request_throttle_ms(r) > 0)
-        a->write->throttled_ms = monotonic_ms() + request_throttle_ms(r);
+    bool again = writer_outwait_quota(a, r, results) && !a->write->is_step;
     for (guint i = 0; results->len > 0 && i < all->len; i++) {
         struct deletion *d = all->pdata[i];
         if (d->state != DUE)
             continue;
         const struct result *result =
                 g_hash_table_lookup(index, d->topic->topic_id) ?: g_hash_table_lookup(index, d->name);
-        if (result && result->code == KERR_THROTTLING_QUOTA_EXCEEDED && !a->write->is_step &&
-                (again || request_outwait_throttle(r, query_route(a->write->query, TO_CONTROLLER).deadline_ms)))
-            again = true;
-        else if (result && result->code == KERR_UNKNOWN_TOPIC_ID)
+        if (again && result && result->code == KERR_THROTTLING_QUOTA_EXCEEDED)
+            continue;
+        if (result && result->code == KERR_UNKNOWN_TOPIC_ID)
             d->state = ID_UNKNOWN;
-        else
-            d->state = writer_result(a, r, result, d->name, d->plan) ? DELETED : FAILED;
+        else /* --apply adds the topics' paths itself, and prints equal reasons only once. */
+            d->state = writer_result(a, r, result, a->write->is_step ? NULL : d->name, d->plan) ? DELETED : FAILED;
     }
     return again;
 }
@@ -417,7 +413,9 @@ static void delete_due(const struct admin *a, const char *part, const GPtrArray 
     judge_unknown_ids(a, part, all);
     for (guint i = 0; i < all->len; i++) {
         const struct deletion *d = all->pdata[i];
-        if (d->state == DELETED || (d->topic && g_hash_table_contains(d->plan->record->unknown, d->name)))
+        const struct record *r = d->plan->record;
+        bool is_unknown = d->topic && (a->write->is_step ? r->in_doubt : g_hash_table_contains(r->unknown, d->name));
+        if (d->state == DELETED || is_unknown)
             report_dead_holders(a, d, probes);
     }
 }

@@ -77,18 +77,15 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
         undo_comment(plan, NULL, "an election cannot be reverted");
 }
 
-static void send_request(const struct admin *a, void *state, struct plan *plan)
+static void send_part(const struct admin *a, const GArray *partitions, guint from, guint to, struct plan *plan)
 {
-    const GArray *partitions = state;
     g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
     g_autoptr(Request) r = request_new(&ElectLeadersRequest_message, 0);
     /* `positions` maps each topic to its index in the request, where a topic may appear only once. */
     g_autoptr(GHashTable) positions = g_hash_table_new(g_str_hash, g_str_equal);
     struct ElectLeadersRequest *body = r->body; /* ElectionType 0: preferred */
-    if (partitions->len == 0)
-        return;
     body->TimeoutMs = writer_timeout_ms(a);
-    for (guint i = 0; i < partitions->len; i++) {
+    for (guint i = from; i < to; i++) {
         const struct reassignment_entry *e = &g_array_index(partitions, struct reassignment_entry, i);
         if (!g_hash_table_contains(positions, e->topic)) {
             g_hash_table_insert(positions, e->topic, GINT_TO_POINTER(body->TopicPartitions.n));
@@ -99,6 +96,21 @@ static void send_request(const struct admin *a, void *state, struct plan *plan)
         g_ptr_array_add(names, partition_name(e->topic, e->partition));
     }
     writer_send(a, TO_CONTROLLER, r, names->len, (const char *const *)names->pdata, plan);
+}
+
+/* KRaft needs a metadata record for each new leader. A refused partition does not stop the others, as within one
+ * request. An unknown outcome does, because the error of a later request would hide it. */
+static void send_request(const struct admin *a, void *state, struct plan *plan)
+{
+    const GArray *partitions = state;
+    guint sent = 0;
+    if (partitions->len == 0)
+        return;
+    for (; sent < partitions->len && !plan->record->in_doubt; sent += KRAFT_MAX_PARTITIONS)
+        send_part(a, partitions, sent, MIN(sent + KRAFT_MAX_PARTITIONS, partitions->len), plan);
+    if (sent < partitions->len)
+        plan_refuse(
+                plan, plan->err, "%s; later partitions that were not sent: %u", plan->reason, partitions->len - sent);
     plan->record->alters_cluster |= plan->record->applied || plan->record->in_doubt;
     admin_await_shown(a, "/brokers/topics", shows_leaders, partitions, plan);
 }

@@ -4,11 +4,7 @@
 #include "controller/admin/configs/min_isr_write.h"
 #include "controller/admin/configs/unshown_keys.h"
 #include "controller/bootstrap/reader.h"
-#include "fs/base/clock.h"
 #include "fs/base/text.h"
-
-/* KRaft refuses a request that needs more metadata records than this. */
-enum { MAX_RECORDS = 10000 };
 
 /* ---- building requests ---- */
 
@@ -91,7 +87,7 @@ static Request *take_request(const struct admin *a, struct topic_batch *b, bool 
     int64_t records = 0;
     for (const struct topic_change *c; (c = g_queue_peek_head(&b->waiting)) && c->action == action;) {
         records += count_records(a, c);
-        if (records > MAX_RECORDS && taken->len > 0)
+        if (records > KRAFT_MAX_PARTITIONS && taken->len > 0)
             break;
         g_ptr_array_add(taken, g_queue_pop_head(&b->waiting));
     }
@@ -113,13 +109,6 @@ static GHashTable *results_by_topic(const GArray *results)
 
 /* ---- the controller mutation quota ---- */
 
-static void note_throttle(const struct admin *a, const Request *r)
-{
-    int32_t ms = request_throttle_ms(r);
-    if (ms > 0)
-        a->write->throttled_ms = monotonic_ms() + ms;
-}
-
 bool topic_batch_failed_for_quota(const struct admin *a, const struct plan *plan)
 {
     if (plan->type != PLAN_REFUSE || !admin_kind(a).polled)
@@ -131,8 +120,8 @@ bool topic_batch_failed_for_quota(const struct admin *a, const struct plan *plan
 
 static void report_verdicts(const struct admin *a, Request *r, const GPtrArray *changes, topic_verdict *take)
 {
-    note_throttle(a, r);
     g_autoptr(GArray) results = request_results(r);
+    writer_note_throttle(a, r, results);
     g_autoptr(GHashTable) by_topic = results_by_topic(results);
     for (guint i = 0; i < changes->len; i++) {
         struct topic_change *c = changes->pdata[i];
@@ -243,12 +232,7 @@ static void requeue_delayed(
         const struct admin *a, const Request *r, GArray *results, const GPtrArray *taken, GQueue *waiting)
 {
     g_autoptr(GHashTable) delayed = g_hash_table_new(g_str_hash, g_str_equal);
-    bool is_throttled = false;
-    for (guint i = 0; i < results->len; i++)
-        is_throttled |= g_array_index(results, struct result, i).code == KERR_THROTTLING_QUOTA_EXCEEDED;
-    int64_t deadline_ms = query_route(a->write->query, TO_CONTROLLER).deadline_ms;
-    bool caller_waits = a->write->is_step && a->write->throttled_ms != 0;
-    bool repeats_throttled = is_throttled && (caller_waits || request_outwait_throttle(r, deadline_ms));
+    bool repeats_throttled = writer_outwait_quota(a, r, results);
     bool repeats_deleted = writer_outwait_deletion(a, r);
     for (guint i = results->len; i-- > 0;) {
         const struct result *result = &g_array_index(results, struct result, i);
@@ -276,7 +260,6 @@ static void send_next(const struct admin *a, struct topic_batch *b, struct plan 
     for (guint i = 0; i < taken->len; i++)
         g_ptr_array_add(names, (char *)((const struct topic_change *)taken->pdata[i])->topic);
     g_autoptr(GArray) results = writer_call(a, TO_CONTROLLER, r, names->len, (const char *const *)names->pdata, plan);
-    note_throttle(a, r);
     requeue_delayed(a, r, results, taken, &b->waiting);
     g_autoptr(GHashTable) by_topic = results_by_topic(results);
     for (guint i = 0; i < taken->len; i++) {
