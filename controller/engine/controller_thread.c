@@ -567,6 +567,9 @@ static int port_show(void *ctx, const struct view_request *request, GString *out
         show_queue(s.thread, out);
         return 0;
     }
+    if (atomic_load(&s.thread->running) > 0 && store_hangs(s.thread->config.store)) {
+        return ETIMEDOUT;
+    }
     sem_init(&s.done, 0, 0);
     if (queue_ask(s.thread->queue, show, &s)) {
         while (sem_wait(&s.done) != 0) {

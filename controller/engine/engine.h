@@ -42,6 +42,8 @@ int engine_add_broker(struct engine *e, struct broker_config *config, char **ret
 void engine_add_failed_broker(struct engine *e, int32_t broker_id, const char *file, const char *why);
 /* Returns whether any broker has been added, even a failed one. Before engine_start(). */
 bool engine_has_brokers(const struct engine *e);
+/* Returns whether any broker has ever failed, or a file has had no broker. */
+bool engine_has_failed(const struct engine *e);
 /* Starts thread and brokers: persistent roots and cluster id, log dirs locked and looked at, all usable
  * brokers registered in one transaction, then their candidates in ascending order of id. `gen` is held by the caller
  * until the first election and all that follows from it can be waited for with settle. Without any broker file only

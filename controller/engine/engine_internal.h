@@ -21,6 +21,7 @@
  * All of it belongs to the engine thread, unless a comment says otherwise.
  */
 #include <pthread.h>
+#include <stdatomic.h>
 #include "controller/engine/engine.h"
 #include "fs/tree/mirror.h"
 
@@ -32,12 +33,13 @@ struct engine {
     struct queue *queue;
     pthread_t thread;
     bool thread_runs, stopping;
-    bool hung;            /* threads were left behind at the end: nothing may be freed */
-    pthread_mutex_t lock; /* protects the list of brokers, what is marked so in them, and `watcher` */
-    GPtrArray *brokers;   /* struct hosted_broker */
-    GHashTable *unused;   /* a properties file that has no broker with an id -> why; both char*; under `lock` */
-    GPtrArray *incs;      /* struct incarnation, all that are not freed */
-    GPtrArray *groups;    /* struct start_group */
+    atomic_bool has_failed; /* see engine_has_failed() */
+    bool hung;              /* threads were left behind at the end: nothing may be freed */
+    pthread_mutex_t lock;   /* protects the list of brokers, what is marked so in them, and `watcher` */
+    GPtrArray *brokers;     /* struct hosted_broker */
+    GHashTable *unused;     /* a properties file that has no broker with an id -> why; both char*; under `lock` */
+    GPtrArray *incs;        /* struct incarnation, all that are not freed */
+    GPtrArray *groups;      /* struct start_group */
     struct watcher *watcher;
     uint64_t next_key;
     gen_t gen;                  /* of the message or timer being handled; held */

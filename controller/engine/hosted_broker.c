@@ -94,6 +94,7 @@ void hosted_fail(struct hosted_broker *h, int err, char *why)
     g_free(h->why);
     h->why = why;
     h->state = HOSTED_FAILED;
+    h->engine->has_failed = true;
     if (h->id < 0)
         hosted_note_unused_file(h->engine, h->file, why);
     if (!h->fault) /* a log dir that failed before is the cause */
@@ -106,6 +107,7 @@ void hosted_fail(struct hosted_broker *h, int err, char *why)
 
 void hosted_note_unused_file(struct engine *e, const char *file, const char *why)
 {
+    e->has_failed = true;
     pthread_mutex_lock(&e->lock);
     g_hash_table_insert(e->unused, g_strdup(file), g_strdup(why));
     pthread_mutex_unlock(&e->lock);
@@ -163,6 +165,11 @@ void waiters_answer(GArray **list, int err)
 }
 
 /* ---- any thread ---- */
+
+bool engine_has_failed(const struct engine *e)
+{
+    return e->has_failed;
+}
 
 int64_t hosted_default_int(void *engine, const char *key, int64_t fallback)
 {

@@ -203,7 +203,8 @@ void cluster_feed(struct cluster *c, const struct commit *commit)
 static void on_settled(void *arg)
 {
     struct cluster *c = arg;
-    kafka_policy_ready(c->policy);
+    if (!c->needs_all_brokers || !engine_has_failed(c->engine)) /* Otherwise the mount is about to fail. */
+        kafka_policy_ready(c->policy);
     pthread_mutex_lock(&c->lock);
     c->settled = true;
     pthread_cond_broadcast(&c->changed);

@@ -69,12 +69,19 @@ static bool is_done(struct mount *m, const struct wait *wait)
     return settle_change_is_done(m->settle, *wait->change.gen, wait->bound);
 }
 
-/* kafkafs cannot see the progress of a live cluster's work, so there the limit is for the whole wait. The brokers'
- * retries look like progress, so they do not count while the store hangs. */
+/* Progress does not count while a disk hangs that the change needs, because it is only that of retries. */
+static bool needs_hanging_disk(const struct mount *m, const struct wait *wait)
+{
+    int err = 0;
+    g_free(work_report_refusal(wait->change.watch->report, &err));
+    return err == ETIMEDOUT || store_hangs(m->config.store);
+}
+
+/* kafkafs cannot see the progress of a live cluster's work, so there the limit is for the whole wait. */
 static bool has_timed_out(struct mount *m, struct wait *wait)
 {
-    uint64_t progress = m->config.is_live || store_hangs(m->config.store) ? 0 : settle_progress(m->settle, wait->bound);
-    if (progress > wait->progress) {
+    uint64_t progress = m->config.is_live ? 0 : settle_progress(m->settle, wait->bound);
+    if (progress > wait->progress && !needs_hanging_disk(m, wait)) {
         wait->progress = progress;
         wait->deadline_ms = monotonic_ms() + HOSTED_LIMIT_MS;
     }
