@@ -186,7 +186,7 @@ call("mkdir", "admin/delete_topics/u")'
     remount -o confirm=all
     { echo segment.ms=1 && echo retention.ms=-1 && echo flush.ms=2; } >config/topics/t
     echo segment.ms=1 >>config/topics/t
-    echo -cleanup.policy >>config/topics/t
+    refused "$ENOENT" bash -c 'echo -cleanup.policy >>config/topics/t'
     sed -i s/nothing// config/topics/t
     holds
     before=$(zxid && dump)
