@@ -105,6 +105,15 @@ def ignore_file(run, d, n):
     return command('--check', save(d + '/dump', ROOTS, users(n, '1MB')), '--ignore', ignored)
 
 
+def spent(run, cluster, before):
+    """Closes the cluster, and returns its processor time since `before` and its peak memory."""
+    seconds = run.processor(cluster.p.pid) - before
+    with open(f'/proc/{cluster.p.pid}/status') as f:
+        peak = int(re.search(r'VmHWM:\s+(\d+)', f.read())[1])
+    cluster.close()
+    return seconds, peak
+
+
 def written(run, d, path, text, piece=None, partitions=0):
     cluster = mounts.Cluster(1, d)
     if partitions:
@@ -115,11 +124,7 @@ def written(run, d, path, text, piece=None, partitions=0):
         for at in range(0, len(text), piece or len(text)):
             f.write(text[at:at + (piece or len(text))].encode())
     cluster.settle()
-    seconds = run.processor(cluster.p.pid) - before
-    with open(f'/proc/{cluster.p.pid}/status') as f:
-        peak = int(re.search(r'VmHWM:\s+(\d+)', f.read())[1])
-    cluster.close()
-    return seconds, peak
+    return spent(run, cluster, before)
 
 
 def lines(run, d, n):
@@ -133,6 +138,19 @@ def lines_through_cat(run, d, n):
 def plan(run, d, n):
     entries = ','.join(f'{{"topic":"t","partition":{i},"replicas":[1]}}' for i in range(n))
     return written(run, d, '/admin/reassign_partitions', f'{{"version":1,"partitions":[{entries}]}}\n', partitions=n)
+
+
+def status_of_removed_partitions(run, d, n):
+    cluster = mounts.Cluster(1, d)
+    with open(cluster.m + '/brokers/topics/t', 'w') as f:
+        f.write(f'{{"partitions":{n},"replication_factor":1}}\n')
+    cluster.settle()
+    subprocess.run(['rm', '-r', cluster.m + '/brokers/topics/t'], check=True)
+    cluster.settle()
+    before = run.processor(cluster.p.pid)
+    with open(cluster.m + '/.state/status') as f:
+        f.read()
+    return spent(run, cluster, before)
 
 
 def spaces_before_topics(run, d, n):
@@ -155,7 +173,7 @@ def long_number(run, d, n):
 KINDS = [(snapshot, 500000), (transaction_log, 500000), (metadata_log, 500000), (dump, 500000),
          (load, 500000), (broker_file, 200000), (jaas_config, 500000), (ignore_file, 200000), (lines, 40000),
          (lines_through_cat, 40000), (plan, 20000), (spaces_before_topics, 30000000), (spaces_before_config, 900000),
-         (long_string, 30000000), (long_number, 30000000)]
+         (long_string, 30000000), (long_number, 30000000), (status_of_removed_partitions, 8000)]
 
 
 def bench(run):

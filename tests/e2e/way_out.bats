@@ -483,7 +483,7 @@ both_stopped() {
     start_kafkafs
     removed a '{"0":[2],"1":[2]}'
     elect
-    topic a '{"0":[2]}'
+    refused "$EINVAL" topic a '{"0":[2]}' # The topic stays, although broker 2 could not create its replica.
     is "$(cd "$M/.state/brokers" && echo 1/metadata/a/*)" '1/metadata/a/0 1/metadata/a/1'
     way_out
     is "$(cd "$M/.state/brokers" && echo ?/metadata/a/*)" '1/metadata/a/0 2/metadata/a/0 3/metadata/a/0'

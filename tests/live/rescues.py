@@ -165,6 +165,11 @@ def rescue(c, topic, assignment):
 
 
 def a_rescue_after_the_emptied_broker_has_stopped(c):
+    def broker_1_is_controller():
+        if c.servers.controller != 1:
+            elect(c)
+        equal(c.servers.controller, 1)
+    eventually(broker_1_is_controller)  # After a failover, the brokers list the topic again, which hides the deletion.
     stuck_deletion(c, 'late', '2,3')
     kill(c, 2)
     c.sh('rm admin/delete_topics/late')
