@@ -1,5 +1,5 @@
 # Which ACL entries are refused, by each way of writing them, and how undo takes single entries back.
-# shellcheck disable=SC2016 # The scripts of --run expand their own variables.
+# shellcheck disable=SC2016,SC2030,SC2031 # The scripts of --run expand their own variables, and `run` sets `output`.
 load ../lib/mount
 load ../lib/repository
 load ../lib/wire
