@@ -78,10 +78,14 @@ bool check_string(const cJSON *object, const char *where, const char *key, char 
 
 bool check_broker_ids(const cJSON *list, const char *where, bool may_be_empty, GArray **ret_sorted, char **ret_why)
 {
+    enum { MAX_REPLICAS = 1000 }; /* No cluster has more brokers, and the work grows with the square of a list. */
     if (!cJSON_IsArray(list)) {
         g_autofree char *shown = shown_item(list);
         return bad_value(ret_why, "%s: %s is not a list of broker ids", where, shown);
     }
+    if (cJSON_GetArraySize(list) > MAX_REPLICAS)
+        return bad_value(ret_why, "%s: the list has %d entries, and a partition can have at most %d replicas", where,
+                cJSON_GetArraySize(list), MAX_REPLICAS);
     g_autoptr(GArray) ids = g_array_new(FALSE, FALSE, sizeof(int32_t));
     const cJSON *item;
     cJSON_ArrayForEach(item, list)
@@ -265,7 +269,6 @@ static bool check_entry(const cJSON *entry, int i, GHashTable *seen, char **ret_
 
 static bool check_entries(const cJSON *doc, bool with_replicas, char **ret_why)
 {
-    enum { MAX_REPLICAS = 1000 }; /* No cluster has more brokers, and the work grows with the square of a list. */
     if (!check_object(doc, ret_why) || !check_version(doc, 1, /* required= */ false, ret_why))
         return false;
     const cJSON *entries = cJSON_GetObjectItemCaseSensitive(doc, "partitions"), *entry;
@@ -286,9 +289,6 @@ static bool check_entries(const cJSON *doc, bool with_replicas, char **ret_why)
         g_snprintf(where, sizeof(where), "partitions[%d].replicas", i);
         if (with_replicas && !replicas)
             return bad_value(ret_why, "%s is missing", where);
-        if (with_replicas && cJSON_GetArraySize(replicas) > MAX_REPLICAS)
-            return bad_value(ret_why, "%s: the list has %d entries, and a partition can have at most %d replicas",
-                    where, cJSON_GetArraySize(replicas), MAX_REPLICAS);
         if (with_replicas && !check_broker_ids(replicas, where, /* may_be_empty= */ false, NULL, ret_why))
             return false;
         i++;

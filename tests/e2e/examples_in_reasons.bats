@@ -59,6 +59,7 @@ try_rows() {
     try_rows hosted
 }
 
+# shellcheck disable=SC2034 # start_kafkafs reads C
 @test "the examples work on kafka://" {
     start_hosted -o notify
     C=kafka://$(<"$H/.state/bootstrap")

@@ -50,8 +50,7 @@ bad() {
     add 'Metadata hold'
     cat <<<$'ListGroups drop\nnone # all\nDeleteTopics drop' >>"$F"
     holds 'DeleteTopics drop'
-    refused "$EINVAL" eval 'cat <<<"none
-bad" >>"$F"'
+    refused "$EINVAL" tee -a "$F" <<<$'none\nbad'
     holds 'DeleteTopics drop'
 }
 

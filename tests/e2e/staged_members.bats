@@ -149,3 +149,14 @@ EOF
     held "$G/members: removes the members of group g" 'stage none'
     is "$(<$G/state)" Stable
 }
+
+@test "one write cannot assign more than a million partitions" {
+    echo '{"partitions":100}' >brokers/topics/wide
+    mkdir .state/groups/many
+    echo "m c h $(printf 'wide-*,%.0s' {1..10001})" >"$W/line"
+    refused "$EFBIG" cp "$W/line" .state/groups/many/members
+    reason 'at most 1000000 partitions'
+    is "$(<.state/groups/many/members)" ''
+    echo 'm c h wide-*,wide-*' >.state/groups/many/members
+    grep -q wide-99 .state/groups/many/members
+}

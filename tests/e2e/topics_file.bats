@@ -358,3 +358,10 @@ with concurrent.futures.ThreadPoolExecutor(4) as pool:
 END
     M=$H settle # The brokers must not create directories while bats removes them.
 }
+
+# bats test_tags=slow
+@test "a document with too many topics is refused before any is compared" {
+    { printf '{"topics":{'; seq -f '"t%.0f":{},' 650001; echo '}}'; } >"$W/many"
+    refused "$EINVAL" cp "$W/many" "$H/.state/admin/topics"
+    M=$H reason 'at most 650000 topics'
+}

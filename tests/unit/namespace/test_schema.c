@@ -296,24 +296,19 @@ static void test_size(void **state)
     bytes_unref(value);
 }
 
-/* A hostile value must not cost more than its size: a list of all brokers, all of them being added. */
-static void test_not_quadratic(void **state)
+/* The controller's work grows with the square of a list of replicas. */
+static void test_longest_list(void **state)
 {
-    GString *text = g_string_new("{\"partitions\":{\"0\":["), *ids = g_string_new(NULL);
-    for (int i = 0; i < 60000; i++)
-        g_string_append_printf(ids, "%s%d", i ? "," : "", i);
-    g_string_append_printf(text, "%s]},\"adding_replicas\":{\"0\":[%s]}}", ids->str, ids->str);
-    struct bytes *value = bytes_new(text->str, text->len), *stored;
-    char *why = NULL;
-    struct timespec before, after;
-    clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &before);
-    assert_int_equal(check_value(TOPIC, value, &stored, &why), 0);
-    clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &after);
-    assert_true(after.tv_sec - before.tv_sec < 2);
-    bytes_unref(stored);
-    bytes_unref(value);
-    g_string_free(text, TRUE);
-    g_string_free(ids, TRUE);
+    for (int n = 1000; n <= 1001; n++) {
+        g_autoptr(GString) ids = g_string_new("0");
+        for (int i = 1; i < n; i++)
+            g_string_append_printf(ids, ",%d", i);
+        g_autofree char *why = NULL,
+                        *text = g_strdup_printf(
+                                "{\"partitions\":{\"0\":[%s]},\"adding_replicas\":{\"0\":[%s]}}", ids->str, ids->str);
+        g_autoptr(Bytes) value = bytes_from_string(text), stored = NULL;
+        assert_int_equal(check_value(TOPIC, value, &stored, &why), n == 1000 ? 0 : EINVAL);
+    }
 }
 
 static void test_names(void **state)
@@ -476,7 +471,7 @@ int main(void)
             cmocka_unit_test(test_bad_json),
             cmocka_unit_test(test_secrets),
             cmocka_unit_test(test_size),
-            cmocka_unit_test(test_not_quadratic),
+            cmocka_unit_test(test_longest_list),
             cmocka_unit_test(test_names),
             cmocka_unit_test(test_lines),
             cmocka_unit_test(test_check_lines),
