@@ -1,6 +1,7 @@
 """.state/admin/max_moves. A low rate keeps the first moves running, so that the others wait."""
 import contextlib
 import json
+import shutil
 import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -98,6 +99,35 @@ def an_unmount_drops_the_waiting_moves_and_the_same_plan_continues(c):
         is_finished(c, 'continued', '2/2/2/2/2')
 
 
+def start_run(c, script):
+    """Starts --run, whose undo script goes to $W/state."""
+    return subprocess.Popen([c.kafkafs, '-o', c.options, *c.arguments, '--run', c.source, '--', 'bash', '-ec', script],
+                            env={**c.env, 'XDG_STATE_HOME': f'{c.dir}/state'}, stderr=subprocess.PIPE, text=True)
+
+
+def ends_with(run, status):
+    said = run.communicate(timeout=2 * PATIENCE)[1]
+    assert run.returncode == status, f'status {run.returncode}: {said}'
+    return said
+
+
+@story
+def run_stays_for_its_moves_and_the_undo_of_an_interrupted_one_leaves_no_throttle(c):
+    shutil.rmtree(c.dir / 'state', ignore_errors=True)
+    plan = f'echo 1 > .state/admin/max_moves; {write_all("stayed", 3)}'
+    with slow_topics(c, 'stayed', partitions=3):
+        run = start_run(c, f'echo 1K > {THROTTLE}; {plan}')
+        assert any('waiting until these' in line for line in run.stderr)
+        run.terminate()
+        find('the throttle stays', ends_with(run, 1))
+        ends_with(start_run(c, 'sh "$W"/state/kafkafs/undo-*'), 0)
+        has_arrived(c, 'stayed', '1/1/1')
+        has_rates(c, None)
+        has_no_lists(c, 'stayed')
+        find('the moves have ended', ends_with(start_run(c, f'echo 1G > {THROTTLE}; {plan}'), 0))
+        is_finished(c, 'stayed', '2/2/2')
+
+
 @story
 def a_plan_goes_on_when_its_destination_returns(c):
     with paced(c, 'resumed', 5):
@@ -132,6 +162,7 @@ def two_mounts_lose_none_of_each_others_moves(c):
 STORIES = [two_mounts_lose_none_of_each_others_moves,
            a_plan_stays_within_the_limit_and_settled_waits_for_all_of_it, rm_drops_the_waiting_moves,
            a_waiting_move_whose_assignment_has_changed_is_skipped,
-           an_unmount_drops_the_waiting_moves_and_the_same_plan_continues]
+           an_unmount_drops_the_waiting_moves_and_the_same_plan_continues,
+           run_stays_for_its_moves_and_the_undo_of_an_interrupted_one_leaves_no_throttle]
 if EXTENDED:  # A restart takes long.
     STORIES.append(a_plan_goes_on_when_its_destination_returns)
