@@ -1,6 +1,7 @@
 #!/usr/bin/env bats
 # .state/repair, and the sequence that ends the report of the check. tests/golden/way_out tries random sequences, and
 # tests/live/rescues.py runs the same steps on Kafka.
+# shellcheck disable=SC2030,SC2031 # Each test has its own cluster directory.
 load ../lib/mount
 load ../lib/stuck
 
