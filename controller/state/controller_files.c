@@ -4,6 +4,7 @@
 #include "controller/kafka/dialect.h"
 #include "controller/readers/inventory.h"
 #include "controller/state/files.h"
+#include "fs/store/store.h"
 #include "fs/tree/path.h"
 
 bool show_view(struct state_file *f, struct view_request request, GString *out)
@@ -20,7 +21,7 @@ bool show_view(struct state_file *f, struct view_request request, GString *out)
     }
     int err = controller->show(controller->ctx, &request, out);
     if (err != 0)
-        query_fail(f->query, err, "it depends on a node that cannot be read");
+        query_fail(f->query, err, err == ETIMEDOUT ? STORE_HANGS : "it depends on a node that cannot be read");
     return err == 0;
 }
 

@@ -174,7 +174,7 @@ own_disk() {
     echo paused >"$M/.state/brokers/3/replication"
     thaw
     settle
-    is "$(ls "$M/brokers/topics" | xargs) $(replicas_on_disk new) $(broker_state 2)" 'kept new 1/new-0 stopped'
+    is "$(cd "$M/brokers/topics" && echo *) $(replicas_on_disk new) $(broker_state 2)" 'kept new 1/new-0 stopped'
     mkdir "$M/admin/delete_topics/kept"
     store_is_healthy
 }
