@@ -109,18 +109,18 @@ for broker, name in (1, "DeleteTopics"), (2, "AlterClientQuotas"):
 
 @test "settled waits for a request that a change of the faults has released" {
     wire '
-for i in range(10):
-    FAULTS.write_text("CreateTopics hold\n")
-    b = connect()
+FAULTS.write_text("CreateTopics hold\n")
+held = [connect() for _ in range(50)]
+for i, b in enumerate(held):
     b.exchange = lambda data: b.socket.sendall(struct.pack(">i", len(data)) + data) or b.read(1)
     b.socket.settimeout(.001)
     with contextlib.suppress(TimeoutError):
         b.ask("CreateTopics", 2, Topics=[dict(Name=f"t{i}", NumPartitions=1, ReplicationFactor=3)], timeoutMs=20000)
-    until_hit()
-    FAULTS.write_text("none\n")
-    (M / ".state/settled").read_text()
-    assert f" CreateTopics ok topic=t{i} fault" in (M / ".state/requests").read_text(), i
-    assert all((M / f".state/brokers/{id}/metadata/t{i}/0").exists() for id in (1, 2, 3)), i'
+until_hit(50)
+FAULTS.write_text("none\n")
+(M / ".state/settled").read_text()
+assert (M / ".state/requests").read_text().count(" CreateTopics ok ") == 50'
+    is "$(find "$D" -name 't*-0' | wc -l)" 150
 }
 
 # bats test_tags=slow
