@@ -185,9 +185,26 @@ GArray *topics_parse(const char *text, GHashTable *deletions, char **ret_why)
     return g_steal_pointer(&topics);
 }
 
+/* Refuses a document that a hosted cluster may lack the memory to compare. A comma stands for a value, and a brace for
+ * a topic. Their costs are a fifth above the measured ones. */
+static bool refuse_for_memory(const struct admin *a, const char *text, struct plan *ret)
+{
+    uint64_t needed = 0;
+    for (const char *c = text; *c; c++)
+        needed += *c == ',' ? 350 : *c == '{' ? 1050 : 0;
+    if (!a->memory_limit || needed <= a->memory_limit())
+        return false;
+    plan_refuse(ret, ENOMEM,
+            "nothing was changed: the document may need more memory than kafkafs can use. Write fewer topics at a "
+            "time, or raise the limit of ulimit or of the container");
+    return true;
+}
+
 static void plan_document(const struct admin *a, const char *text, enum if_existing mode, struct plan *ret)
 {
     char *why = NULL;
+    if (refuse_for_memory(a, text, ret))
+        return;
     g_autoptr(GArray) wanted = topics_parse(text, NULL, &why);
     if (!wanted) {
         plan_refuse_with(ret, EINVAL, why);

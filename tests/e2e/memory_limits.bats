@@ -54,3 +54,17 @@ names_limit() {
     is "$(ls -A empty)" ''
     limited -v 2000000 --load empty
 }
+
+# bats test_tags=slow
+@test "a document of topics that is too large for the memory is refused, and the mount goes on" {
+    # shellcheck disable=SC2016,SC2034 # start_kafkafs runs it.
+    KAFKAFS_WRAPPER=(bash -c 'ulimit -v 2000000 && exec "$@"' -)
+    start_kafkafs
+    awk 'BEGIN { printf "{\"topics\":["; for (i = 0; i < 3000000; i++) printf "1,"; print "1]}" }' >values
+    refused "$EINVAL" cp values "$M/.state/admin/topics"
+    reason 'at most 3000000 values'
+    { printf '{"topics":{"t":{"config":{'; seq -f '"%.0f":1,' 2800000 | tr -d '\n'; echo '"k":1}}}}'; } >keys
+    refused 'Cannot allocate memory' cp keys "$M/.state/admin/topics"
+    echo '{"topics":{"t":{"partitions":1}}}' >"$M/.state/admin/topics"
+    [ -d "$M/brokers/topics/t" ]
+}
