@@ -49,21 +49,21 @@ quotas() { for name; do put "$QUOTAS/clients/$name" producer_byte_rate=500; done
     sizes() { settle && for name in x y; do field "$H/brokers/topics/$name/.data" '.partitions | length'; done | paste -sd' '; }
     local name
     for name in x y; do
-        throttled CreateTopics $name 1 write .state/admin/create_topics '{"topics":{"x":{"partitions":1},"y":{"partitions":1}}}'
-        throttled CreatePartitions $name 1 write .state/admin/topics '{"topics":{"x":{"partitions":2},"y":{"partitions":2}}}'
+        throttled CreateTopics "$name" 1 write .state/admin/create_topics '{"topics":{"x":{"partitions":1},"y":{"partitions":1}}}'
+        throttled CreatePartitions "$name" 1 write .state/admin/topics '{"topics":{"x":{"partitions":2},"y":{"partitions":2}}}'
         is "$(sizes)" '2 2'
-        throttled DeleteTopics $name 0 write admin/delete_topics/.data '{"version":1,"topics":["x","y"]}'
+        throttled DeleteTopics "$name" 0 write admin/delete_topics/.data '{"version":1,"topics":["x","y"]}'
         is "$(topics)" 'a b c orders'
         edit '(.x, .y) = {partitions: 1}'
         run -1 review
-        throttled CreateTopics $name 1 apply
+        throttled CreateTopics "$name" 1 apply
         edit '(.x, .y).partitions = 2'
         run -1 review
-        throttled CreatePartitions $name 1 apply
+        throttled CreatePartitions "$name" 1 apply
         is "$(sizes)" '2 2'
         mark x y
         run -1 review
-        throttled DeleteTopics $name 0 apply
+        throttled DeleteTopics "$name" 0 apply
         is "$(topics)" 'a b c orders'
     done
 }
