@@ -62,6 +62,8 @@ def an_unset_variable_drops_neither_messages_nor_a_password(c):
     c.given('set-password unset secret')
     reasons = [c.refused(f'echo {key}=${{UNSET-}} >> {file}', 'EINVAL', f'echo -{key} >> {file}')
                for key, file in (('retention.ms', topic), ('SCRAM-SHA-256', user))]
+    for key, file in ('segment.ms', topic), ('SCRAM-SHA-512', user), ('log.cleaner.threads', 'config/brokers/1'):
+        c.refused(f'echo -{key} >> {file}', 'ENOENT', f'{key} is not set')
     c.intact('unset')
     c.login('unset', 'none')
     for reason in reasons:  # As a control, the printed commands do the harm.

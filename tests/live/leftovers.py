@@ -55,8 +55,8 @@ def a_topic_that_was_removed_by_hand_is_found_and_its_repairs_work(c):
     find('^error .*TopicExists', c.ask('create folk 1'))
     equal(leftover_dirs(check(c, '-b', c.servers.prepare(2))), dirs)
 
-    with c.mounted_with('confirm'):
-        c.refused('echo \'{"partitions":1}\' > brokers/topics/folk', 'EPERM', 'keeps retention.ms=1000')
+    for command in 'echo \'{"partitions":1}\' > brokers/topics/folk', 'mkdir -p brokers/topics/folk/partitions/0':
+        c.refused(command, 'EPERM', 'keeps retention.ms=1000.*"config":{}')
 
     c.sh(find('remove it: (rm config/topics/folk)$', report))
     for broker in 1, 2:
