@@ -1,5 +1,5 @@
 project('kafkafs', 'c',
-    version: '0.9.0',
+    version: '0.10.0',
     license: 'Apache-2.0',
     meson_version: '>= 0.61',
     default_options: ['c_std=gnu17', 'warning_level=3', 'buildtype=debugoptimized', 'b_lundef=true'])
