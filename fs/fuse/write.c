@@ -16,11 +16,6 @@ bool must_be_staged(struct mount *m, const char *path)
     return m->raw || (traits.format != FORMAT_OPAQUE && !(traits.flags & PATH_CREATED_EMPTY));
 }
 
-bool lines_wait_for_last(const struct mount *m, const struct handle *h)
-{
-    return m->policy->holds_writes && h->has_lone_line && !staging_begins_object(h->staging);
-}
-
 static bool is_busy(const struct handle *h)
 {
     return atomic_load_explicit(&h->busy, memory_order_acquire);

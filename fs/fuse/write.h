@@ -24,7 +24,10 @@ bool opener_may_write_more(fuse_req_t req, const struct handle *h, bool otherwis
 
 /* Returns whether the lines of this write must wait for the close, or for the next write. If writes can be held, a last
  * line without a newline would otherwise be missing from the held write. */
-bool lines_wait_for_last(const struct mount *m, const struct handle *h);
+static inline bool lines_wait_for_last(const struct mount *m, const struct handle *h)
+{
+    return m->policy->holds_writes && h->has_lone_line && !staging_begins_object(h->staging);
+}
 
 /* Does a new node of this path wait for its first value? */
 bool must_be_staged(struct mount *m, const char *path);
