@@ -1,4 +1,5 @@
 # Batches that a cluster throttles or refuses, through a kafka:// mount and --apply. tests/live/evidence.py has a real quota.
+# bats file_tags=slow
 load ../lib/mount
 load ../lib/proxy
 load ../lib/repository
@@ -15,7 +16,6 @@ mark() { for name; do edit ".$name.delete = \"$(field "$H/brokers/topics/$name/.
 topics() { settle && echo "$H"/brokers/topics/* | sed 's,[^ ]*/,,g'; }
 quotas() { for name; do put "$QUOTAS/clients/$name" producer_byte_rate=500; done; }
 
-# bats test_tags=slow
 @test "a failed batch prints its reason once, before its topics and paths" {
     fails() {
         run -1 review
@@ -35,7 +35,6 @@ quotas() { for name; do put "$QUOTAS/clients/$name" producer_byte_rate=500; done
 }
 
 # A hosted broker gives no throttle time. Kafka gives none either if the quota has recovered before it responds.
-# bats test_tags=slow
 @test "the throttled topic of a batch is sent again alone, whichever it is" {
     # throttled REQUEST TOPIC VALIDATIONS COMMAND...
     throttled() {
@@ -68,7 +67,6 @@ quotas() { for name; do put "$QUOTAS/clients/$name" producer_byte_rate=500; done
     done
 }
 
-# bats test_tags=slow
 @test "an election is split after 10,000 partitions, and goes on after a refusal but not after an unknown outcome" {
     echo '{"partitions":10000,"replication_factor":1}' >"$H/brokers/topics/large"
     jq -nc '{version: 1, partitions: ([range(10000) | {topic: "large", partition: .}] + [{topic: "a", partition: 0}])}' >election

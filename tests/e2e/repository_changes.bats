@@ -193,7 +193,7 @@ END
         if [ "$status" = 2 ]; then unchanged run -2 apply; fi
         apply -o noguard
     done <<'END'
-2 Allow:a:Describe
+1 Allow:a:Describe
 1 Allow:a:All Allow:b:ClusterAction Deny:c:Create
 2 Allow:a:All Allow:b:ClusterAction Deny:c:Alter
 1 Allow:a:All Allow:b:ClusterAction

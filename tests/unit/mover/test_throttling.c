@@ -1,57 +1,5 @@
-/* The throttle of a live cluster, beside other clients and in time. Topics t and u begin on broker 1. */
-#include "controller/admin/reassign/mover/mover.h"
-#include "controller/namespace/policy.h"
-#include "fs/base/clock.h"
-#include "tests/unit/mover/moves.h"
-
-enum { SECOND = 1000, MINUTE = 60000 };
-
-static unsigned edits, reads;
-static int edit_error;
-static struct fake_call lost_edit;
-static int64_t copied; /* The bytes of each new replica. */
-
-static void watch(struct fake_call *call)
-{
-    reads += call->request == &ListPartitionReassignmentsRequest_message;
-    if (call->request != &IncrementalAlterConfigsRequest_message)
-        return;
-    edits++;
-    if (edit_error != 0)
-        lost_edit = *call;
-    call->err = edit_error;
-}
-
-static void report_copies(struct fake_call *call)
-{
-    if (call->request != &DescribeLogDirsRequest_message)
-        return;
-    WIRE_FOREACH (dir, ((struct DescribeLogDirsResponse *)call->response)->Results)
-        WIRE_FOREACH (t, dir->Topics)
-            WIRE_FOREACH (log, t->Partitions)
-                if (fake_has_node(fake_partition(t->Name, log->PartitionIndex)->adding, call->broker))
-                    log->PartitionSize = copied;
-}
-
-static int setup(void **state)
-{
-    fake_begin();
-    fake.omits_defaults = true;
-    fake.before = watch;
-    fake.after = report_copies;
-    edits = reads = edit_error = 0;
-    copied = 0;
-    fake_add_topic("t", 3, "1", 1000);
-    fake_add_topic("u", 1, "1", 1000);
-    return 0;
-}
-
-static void begin(const char *plan)
-{
-    fake_mount(MOUNT_WRITE);
-    assert_ok(set_throttle("1K"));
-    assert_ok(apply("t", plan));
-}
+/* The throttle of a live cluster, beside other clients and in time. */
+#include "tests/unit/mover/throttled.h"
 
 static void set_rates(int broker, const char *rate)
 {
@@ -426,79 +374,6 @@ static void a_copy_that_gains_in_bursts_or_stands_still_gets_no_warning(void **s
     assert_lacks(fs_errors(), "backlog");
 }
 
-/* ---- the wait of --run ---- */
-
-static int64_t stay_began_ms;
-static void (*at_second)(int second);
-
-static bool pause_for(int64_t ms)
-{
-    fake_run_for(ms);
-    at_second((int)((monotonic_ms() - stay_began_ms) / SECOND));
-    return true;
-}
-
-/* Waits as --run does while `events` acts on the cluster. The wait must end within ten seconds after `seconds`. */
-static void assert_stay(void (*events)(int second), int seconds, const char *reason)
-{
-    at_second = events;
-    stay_began_ms = monotonic_ms();
-    g_autofree char *why = mover_await_moves(kafka_policy_admin(fake_policy())->mover, pause_for);
-    assert_string_equal(why ?: "", reason);
-    assert_in_range((monotonic_ms() - stay_began_ms) / SECOND, seconds, seconds + 10);
-}
-
-#define STALLED "the moves have not advanced for 60 seconds"
-
-static void copy_for_100_seconds(int second)
-{
-    copied = MIN(second, 100);
-}
-
-static void fall_behind(int second)
-{
-    copied++;
-    fake_partition("t", 0)->end += 10;
-}
-
-static void finish_one_every_50_seconds(int second)
-{
-    if (second / 50 > 2 - (int)strlen(running()))
-        finish("t", *running() - '0');
-}
-
-static void stop_broker_1(int second)
-{
-    if (second >= 20)
-        fake_stop_broker(1);
-}
-
-static void a_wait_lasts_while_bytes_are_copied_and_a_minute_longer(void **state)
-{
-    begin("0:2 1:2");
-    assert_stay(copy_for_100_seconds, 160, STALLED);
-    assert_true(is_throttled("t", 0));
-}
-
-static void a_copy_that_falls_behind_does_not_advance(void **state)
-{
-    begin("0:2");
-    assert_stay(fall_behind, 60, STALLED);
-}
-
-static void the_end_of_a_move_is_an_advance_and_the_throttle_goes_with_the_last(void **state)
-{
-    begin("0:2 1:2");
-    assert_stay(finish_one_every_50_seconds, 100, "");
-    assert_string_equal(throttles(), "");
-}
-
-static void a_wait_ends_when_a_needed_broker_stops(void **state)
-{
-    begin("0:2");
-    assert_stay(stop_broker_1, 20, "the moves have not ended, because they wait for brokers that are down (1): t-0");
-}
-
 /* ---- what the status says ---- */
 
 #define STATUS "/.state/status"
@@ -638,10 +513,6 @@ int main(void)
             MOVES_TEST(a_standing_throttle_is_not_taken_over),
             MOVES_TEST(a_backlog_that_grows_for_a_minute_gets_one_warning_for_each_rate),
             MOVES_TEST(a_warning_names_all_growing_backlogs_in_order),
-            MOVES_TEST(a_wait_lasts_while_bytes_are_copied_and_a_minute_longer),
-            MOVES_TEST(a_copy_that_falls_behind_does_not_advance),
-            MOVES_TEST(the_end_of_a_move_is_an_advance_and_the_throttle_goes_with_the_last),
-            MOVES_TEST(a_wait_ends_when_a_needed_broker_stops),
             MOVES_TEST(a_copy_that_gains_in_bursts_or_stands_still_gets_no_warning),
             MOVES_TEST(a_move_whose_lists_were_dropped_is_unthrottled),
             MOVES_TEST(a_throttle_counts_only_for_its_own_replicas_and_brokers),
