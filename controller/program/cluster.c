@@ -114,6 +114,7 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
             .tree = config->mirror,
             .brokers = &c->brokers,
             .source = config->source,
+            .is_clone = known_brokers_is_clone(known),
             .client = config->client,
             .poller = config->poller,
             .store = config->source.kind.in_zookeeper ? config->store : NULL,

@@ -50,6 +50,7 @@ struct readers_config {
     struct store *store;   /* holds a running cluster's znodes; needs `settle` */
     struct settle *settle;
     struct journal *errors;
+    bool is_clone; /* The hosted cluster was made by --clone. */
 };
 
 /* What the queries of one mount share. */

@@ -104,7 +104,7 @@ FIRST='Allow Describe * User:ui'
 
 @test "if they deny by default, only taking away Alter, ClusterAction or All needs it" {
     local line
-    begin guard allow.everyone.if.no.acl.found=false
+    begin guard
     put "$R/access/$CLUSTER" "$(document "$FIRST")"
     refused "$EPERM" add $CLUSTER 'Deny ClusterAction * User:b'
     add $CLUSTER "$FIRST" 'Allow Alter * User:ops' 'Deny Create * User:b' '-Deny Create * User:b'
@@ -120,6 +120,17 @@ FIRST='Allow Describe * User:ui'
     entries "Allow Alter * User:ops|$FIRST"
     live write,noguard $CLUSTER '-Allow Alter * User:ops'
     entries "$FIRST"
+}
+
+@test "a clone does not know its original's setting, unless its brokers' files have it" {
+    local grant="mkdir -p ${CLUSTER%/*}; echo '$FIRST' >>$CLUSTER"
+    "$KAFKAFS" --run "$C" -- true 3>&-
+    "$KAFKAFS" --clone "$C" "$W/clone"
+    use_free_ports "$W/clone"
+    run -1 "$KAFKAFS" -o guard --run "$W/clone" -- bash -c "$grant" 3>&-
+    says 'the first entry of the resource Cluster can lock out'
+    echo allow.everyone.if.no.acl.found=false | tee -a "$W"/clone/*.properties
+    "$KAFKAFS" -o guard --run "$W/clone" -- bash -c "$grant" 3>&-
 }
 
 @test "kafka:// and --diff know that brokers without the setting deny by default" {

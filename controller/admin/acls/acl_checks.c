@@ -69,7 +69,8 @@ const char *acl_how_locks_out(const struct admin *a, const struct acl *acl, bool
     const unsigned vital = OPERATION_BIT(OPERATION_ALTER) | OPERATION_BIT(OPERATION_CLUSTER_ACTION);
     if (adds == (acl->permission == ACL_DENY) && (acl_covered_operations(acl->operation, acl->permission) & vital))
         return "removing or denying Alter, ClusterAction or All on the resource Cluster";
-    return is_first && !acl_cluster_denies_by_default(a) ? "the first entry of the resource Cluster" : NULL;
+    bool may_be_open = is_first && !acl_cluster_denies_by_default(a, a->readers->config.is_clone);
+    return may_be_open ? "the first entry of the resource Cluster" : NULL;
 }
 
 void acl_refuse_lockout(const struct admin *a, const struct acl_file_change *change, struct plan *plan)

@@ -14,9 +14,8 @@
 
 /* Returns true only if ALLOW_EVERYONE is known to be false on this broker. The key belongs to the authorizer, so a real
  * broker lists it only if its properties file sets it, and hides the value. A missing key therefore means false only
- * with one of Kafka's own authorizers. On a hosted cluster a missing key proves nothing, because it may be a clone of
- * any real cluster. */
-static bool broker_denies_by_default(const struct admin *a, int32_t broker)
+ * with one of Kafka's own authorizers. */
+static bool broker_denies_by_default(const struct admin *a, int32_t broker, bool may_be_copy)
 {
     g_autoptr(GHashTable) effective = config_pairs(NULL), in_file = config_pairs(NULL);
     int err = settings_describe(
@@ -25,19 +24,19 @@ static bool broker_denies_by_default(const struct admin *a, int32_t broker)
     if (value)
         return g_ascii_strcasecmp(g_strstrip(value), "false") == 0;
     if (!admin_kind(a).remote_brokers)
-        return false;
+        return !may_be_copy;
     g_autofree char *class =
             err == EOPNOTSUPP ? settings_of_broker(a->write->query, broker, "authorizer.class.name") : NULL;
     return class &&
            (!*class || g_str_has_prefix(class, "kafka.security.") || g_str_has_prefix(class, "org.apache.kafka."));
 }
 
-bool acl_cluster_denies_by_default(const struct admin *a)
+bool acl_cluster_denies_by_default(const struct admin *a, bool may_be_copy)
 {
     g_autoptr(GArray) brokers = lookup_brokers(a->mirror);
     settings_ask(a->write->query, brokers);
     for (guint i = 0; i < brokers->len; i++)
-        if (!broker_denies_by_default(a, g_array_index(brokers, int32_t, i)))
+        if (!broker_denies_by_default(a, g_array_index(brokers, int32_t, i), may_be_copy))
             return false;
     return brokers->len > 0;
 }
@@ -55,7 +54,7 @@ static bool may_lock_out(const struct admin *a, const AclStates *s, const struct
     bool had_acls = files->len > 0 && !s->why_incomplete;
     const struct acl_question anybody = {*r, ACL_ANY_PRINCIPAL, ACL_ANY_HOST};
     return !had_acls && !decides_all(s->after, &anybody, acl_operations_of(r->type), ACL_ALLOW) &&
-           !acl_cluster_denies_by_default(a);
+           !acl_cluster_denies_by_default(a, /* may_be_copy= */ true);
 }
 
 /* ---- entries that do not have their effect ---- */
@@ -268,7 +267,7 @@ void acl_review(const struct admin *a, const struct acl_file_change *change, boo
     g_autofree char *term = g_strconcat("the number of entries in ", change->path + 1, NULL);
     if (!by_lines)
         review_bind(review, term, "%u", change->before->len);
-    else if (change->after->len == 0 && !acl_cluster_denies_by_default(a))
+    else if (change->after->len == 0 && !acl_cluster_denies_by_default(a, /* may_be_copy= */ true))
         review_bind(review, "whether it removes the last entry, which may open the resource to everyone", "it does");
     guint removed = describe_entries(&p, change->before, change->after, /* is_old= */ true);
     guint added = describe_entries(&p, change->after, change->before, /* is_old= */ false);

@@ -256,7 +256,7 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
         undo_comment(plan, commands, "the cluster lists principals under numbers, so the old entries are not certain");
         return;
     }
-    const bool denies = script_may_empty_file(a, u) && acl_cluster_denies_by_default(a);
+    const bool denies = script_may_empty_file(a, u) && acl_cluster_denies_by_default(a, /* may_be_copy= */ true);
     g_autoptr(GString) script = g_string_new(denies ? "denies_by_default=1\n" : "");
     struct entry_undo e = {a, u, script, u->after->len, denies};
     g_autoptr(GArray) removed = acls_difference(u->before, u->after, ACL_DENY);
