@@ -254,6 +254,7 @@ EOF
 @test "a mount says why each broker did not start, and fails with --brokers" {
     mounted --brokers=3 "$W/new"
     unmounted "$W/new"
+    use_free_ports "$W/new"
     echo num.partitions=x >>"$W/new/server-1.properties"
     start_refused 'broker 1 did not start: ' --brokers=3 "$W/new" "$M"
     [[ $stderr == *num.partitions* ]]

@@ -332,6 +332,7 @@ static void test_writes_without_effect(void **state)
     check(REQ_APPEND, "/config/brokers/1", "retention.ms=-1\n", "EINVAL: *no effect*");
     check(REQ_APPEND, "/config/brokers/1", "log.retention.mss=-1\n", "create * | Kafka has no broker key *");
     check(REQ_CREATE, "/kafka-acl/Cluster/mine", ACLS(ACL("a", "Deny")), "EINVAL: *kafka-cluster");
+    actions.admin.readers->config.is_clone = true; /* It does not know whether the brokers allow everyone. */
     guarded(REQ_CREATE, "/kafka-acl/Cluster/kafka-cluster", ACLS(ACL("a", "Deny")), "EPERM: the first entry *");
     check_request((struct request){.type = REQ_MKDIR, T "empty/partitions/1", .context = CONTEXT_COPY, .mode = 0777},
             NULL, "EINVAL: *out of order*");
