@@ -6,7 +6,8 @@ load ../lib/mount
 load ../lib/proxy
 
 SECRET='a"b\c d:e%f+g~*é'
-IN_JAAS="'a\"b\\\\\\\\c d:e%f+g~*é'" IN_PROPERTY='a"b\\c d:e%f+g~*é' ENCODED='a%22b%5Cc+d%3Ae%25f%2Bg%7E*%C3%A9'
+# JAAS text is ISO 8859-1, as in Java.
+IN_JAAS="'a\"b\\\\\\\\c d:e%f+g~*\\u00e9'" IN_PROPERTY='a"b\\c d:e%f+g~*é' ENCODED='a%22b%5Cc+d%3Ae%25f%2Bg%7E*%C3%A9'
 JAAS='sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required'
 
 setup_file() {
