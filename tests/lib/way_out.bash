@@ -40,6 +40,7 @@ leaders() {
 }
 
 # needs_person TEXT: the script fails with status 1, and names the cause.
+# shellcheck disable=SC2154 # `run` sets output.
 needs_person() {
     run -1 way_out
     [[ $output == *'this needs a person: '*"$1"* ]] || fail "$output"

@@ -180,7 +180,7 @@ def only_another_user_can_revert_a_deny_of_describe_on_the_cluster(c):
         find('User:blind, the principal of this connection, loses Describe.*can then no longer take this change back',
              t.preview_and_apply('-o', 'noguard'))
         t.put(CLUSTER, original)
-        find('kafka-acl.*cannot be read', t.run(2, '--apply', '-o', 'noguard').stderr)
+        find('cannot be read.*kafka-acl', t.run(2, '--apply', '-o', 'noguard').stderr)
         find('blind=DENY', c.ask('acls kafka-cluster'))
         t.user = None
         t.preview_and_apply('-o', 'noguard')

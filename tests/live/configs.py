@@ -160,5 +160,5 @@ def editors_save_a_config_and_their_other_files_never_reach_the_cluster(c):
 
 @story
 def each_thread_count_is_validated_against_the_one_before(c):
-    c.sh('for n in 16 32 16 ""; do echo num.io.threads=$n >> config/brokers/2 || exit; done')
+    c.sh('for line in num.io.threads={16,32,16} -num.io.threads; do echo $line >> config/brokers/2 || exit; done')
     c.shows('config brokers/2', 'none')

@@ -183,7 +183,7 @@ def a_team_needs_only_its_prefix(c):
     r.acls(f'{PREFIXED}team.', 'Allow All team')
     r.deploy()
     r.user = 'team'
-    find('kafka-acl.*cannot be read', r.run(2, '--save').stderr)
+    find('cannot be read.*kafka-acl', r.run(2, '--save').stderr)
     r = Repository(c, 'team', '*\n!brokers/topics/team.*\n')
     r.topics({'team.a': {'partitions': 1}})
     find('^change ', r.deploy())
