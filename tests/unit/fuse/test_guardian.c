@@ -161,7 +161,7 @@ static void expect_release(void (*live)(int report))
     assert_int_equal(poll(&p, 1, 100), 0); /* it waits for the daemon */
 
     /* The end of a thread is its own affair: only a debugger can bring it from outside. So it is asked to. */
-    kill(daemon, SIGUSR1);
+    tgkill(daemon, daemon, SIGUSR1);
     expect_end(client_fd);
     int status;
     assert_int_equal(waitpid(client, &status, 0), client);
@@ -202,7 +202,7 @@ static void test_stuck_after_a_lazy_unmount(void **state)
     assert_int_equal(umount2(dir, MNT_DETACH), 0);
     struct pollfd other = {.fd = mount_here()};
     assert_true(other.fd >= 0);
-    kill(daemon, SIGUSR1);
+    tgkill(daemon, daemon, SIGUSR1);
     expect_end(guardian);
     assert_int_equal(poll(&other, 1, 0), 0);
     end_daemon(daemon);
