@@ -109,6 +109,10 @@ static void move_away_and_back(struct machine *n)
     start_broker(n);
     remove_some_leftovers(n);
     move_all_to(s, n->id);
+    /* This cannot wait until after the repair, which would make a missing directory again. */
+    for (int32_t i = 0; n->process != NULL && i < count_partitions(s); i++)
+        if (is_assigned(s, i, n->id) && disk_find(n, TOPIC, i, NULL) == NULL)
+            sim_fail(s, "%s-%d has moved back to broker %d, and has no directory there", TOPIC, i, n->id);
 }
 
 /* The broker of `n` may miss the removal, or the creation too. */
