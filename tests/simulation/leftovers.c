@@ -101,6 +101,17 @@ static void remove_some_leftovers(struct machine *n)
     }
 }
 
+/* This cannot wait until after the repair, which would make a missing directory again. */
+static void check_directories(struct machine *n)
+{
+    const GArray *partitions = history_topic(n->sim, TOPIC)->partitions;
+    for (int32_t i = 0; n->process != NULL && i < count_partitions(n->sim); i++) {
+        const struct partition_history *p = &g_array_index(partitions, struct partition_history, i);
+        if (p->has_state && broker_ids_contain(p->isr, n->id) && disk_find(n, TOPIC, i, NULL) == NULL)
+            sim_fail(n->sim, "broker %d is in sync for %s-%d, and has no directory for it", n->id, TOPIC, i);
+    }
+}
+
 static void move_away_and_back(struct machine *n)
 {
     struct sim *s = n->sim;
@@ -109,14 +120,11 @@ static void move_away_and_back(struct machine *n)
     start_broker(n);
     remove_some_leftovers(n);
     move_all_to(s, n->id);
-    /* This cannot wait until after the repair, which would make a missing directory again. */
-    for (int32_t i = 0; n->process != NULL && i < count_partitions(s); i++)
-        if (is_assigned(s, i, n->id) && disk_find(n, TOPIC, i, NULL) == NULL)
-            sim_fail(s, "%s-%d has moved back to broker %d, and has no directory there", TOPIC, i, n->id);
+    check_directories(n);
 }
 
 /* The broker of `n` may miss the removal, or the creation too. */
-static void replace_topic(struct machine *n)
+static void replace_topic(struct machine *n, const char *first_id)
 {
     struct sim *s = n->sim;
     if (sim_chance(s, 300))
@@ -128,6 +136,15 @@ static void replace_topic(struct machine *n)
         remove_some_leftovers(&s->machines[id]);
     create_topic(s);
     start_broker(n);
+    /* As in Kafka, a broker refuses a topic with another id until it restarts. If the id has never changed, an election
+     * is enough.
+     */
+    if (strcmp(first_id, history_topic(s, TOPIC)->id) != 0 || sim_chance(s, 500))
+        return;
+    tree_delete(&s->tree, "/controller");
+    run_until_quiet(s, "after an election");
+    for (int32_t id = 1; id <= s->profile.nodes; id++)
+        check_directories(&s->machines[id]);
 }
 
 static void check_broker(struct machine *n, int retention_ms)
@@ -151,13 +168,14 @@ void leftovers_run(struct sim *s)
     sim_log(s, "---- leftovers ----");
     int retention_ms = draw_config(s);
     create_topic(s);
+    g_autofree char *first_id = g_strdup(history_topic(s, TOPIC)->id);
     for (int round = 0; round < ROUNDS && !s->failed; round++) {
         struct machine *n = &s->machines[1 + sim_below(s, (uint64_t)s->profile.nodes)];
         if (sim_chance(s, 500)) {
             move_away_and_back(n);
         } else {
             retention_ms = draw_config(s);
-            replace_topic(n);
+            replace_topic(n, first_id);
         }
         for (int32_t id = 1; id <= s->profile.nodes; id++)
             restart_if_failed(&s->machines[id]);
