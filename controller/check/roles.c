@@ -5,6 +5,7 @@
 #include "controller/check/survey.h"
 #include "controller/check/topic.h"
 #include "controller/kafka/lookup.h"
+#include "fs/tree/file_name.h"
 #include "fs/tree/path.h"
 
 struct compared {
@@ -252,11 +253,12 @@ static const struct rule states[] = {
                         CHOOSE_LEADER THEN_ELECT RESTART}},
 };
 
-static void check_partition_roles(struct check *c, const char *topic_path, struct compared *p, bool only_directories)
+static void check_partition_roles(
+        struct check *c, const char *topic_path, const char *topic_in_mount, struct compared *p, bool only_directories)
 {
     int32_t partition = p->assignment->partition;
-    g_autofree char *dir = g_strdup_printf("%s/partitions/%d", topic_path, partition);
-    g_autofree char *path = path_join(dir, "state");
+    g_autofree char *dir = g_strdup_printf("%s/partitions/%d", topic_in_mount, partition);
+    g_autofree char *path = g_strdup_printf("%s/partitions/%d/state", topic_path, partition);
     g_autoptr(Bytes) data = NULL;
     struct zstat stat;
     p->has_state = check_get(c, path, &data, &stat);
@@ -271,13 +273,13 @@ static void check_partition_roles(struct check *c, const char *topic_path, struc
         fact(&l, "epoch", "%d", MAX(c->epoch, 0));
         if (!p->has_state)
             phrase(&l, "missing", "");
-        path_fact(&l, "dir", dir);
+        fact(&l, "dir", "%s", dir);
         if ((!only_directories || p->topic->deleted) && c->survey->set_aside && c->epoch > 0 &&
                 p->state.controller_epoch > c->epoch)
             lower_controller_epoch(&l, p);
         bool is_found = LOOK_AT(&l, directories);
         l.path = path;
-        path_fact(&l, "dir", dir);
+        fact(&l, "dir", "%s", dir);
         if (!only_directories && (!is_found || !p->has_state)) /* An election would take any replica for the ISR. */
             is_found |= LOOK_AT(&l, states);
         c->role_findings += is_found;
@@ -302,6 +304,7 @@ void check_roles(struct check *c, const char *path, const struct topic *t, bool 
     if (!(c->survey->has_roles || c->survey->set_aside) || survey_saw_change(c->survey, c->tree, path))
         return;
     const char *own_id = find_own_id(c, t);
+    g_autofree char *in_mount = name_encode_path(path + 1);
     for (guint i = 0; i < t->assignment->partitions->len; i++) {
         struct compared p = {.topic = t, .own_id = own_id};
         p.state = (struct leader_and_isr){.leader = LEADER_NONE, .leader_epoch = LEADER_EPOCH_NONE};
@@ -309,6 +312,6 @@ void check_roles(struct check *c, const char *path, const struct topic *t, bool 
         p.replicas = survey_replicas(c->survey, t->name, p.assignment->partition);
         /* A hosted deletion waits for a move, so the brokers must use the state of that partition. */
         bool is_awaited = t->deleted && c->survey->is_hosted && p.assignment->adding->n + p.assignment->removing->n > 0;
-        check_partition_roles(c, path, &p, only_directories && !is_awaited);
+        check_partition_roles(c, path, in_mount, &p, only_directories && !is_awaited);
     }
 }
