@@ -205,14 +205,14 @@ def odd_names_come_back(c):
 def a_mutation_quota_is_waited_for(c):
     c.given('set-quota user=team controller_mutation_rate=1')
     r = Repository(c, 'team', '*\n!brokers/topics/team.*\n')
-    topics = {'team.a': {'partitions': 3, 'config': {}}, 'team.b': {'partitions': 35}, 'team.c': {'partitions': 2}}
+    topics = {'team.a': {'partitions': 8, 'config': {}}, 'team.b': {'partitions': 35}, 'team.c': {'partitions': 8}}
     script = write_json({'topics': topics}, '.state/admin/topics')
     result = subprocess.run([*r.command('-o', 'write', '--run')[:-1], '--', 'bash', '-c', script], capture_output=True, text=True)
     find('write fewer topics', result.stderr)
     r.topics(topics)
     r.review()
     find('waiting .* for the controller mutation quota', r.apply().stderr)
-    eventually(lambda: equal([len(c.ask(f'replicas {name}').split('/')) for name in topics], [3, 35, 2]))
+    eventually(lambda: equal([len(c.ask(f'replicas {name}').split('/')) for name in topics], [8, 35, 8]))
 
 
 def a_deletion_shows_its_loss_and_spares_a_later_topic(c):
@@ -313,7 +313,7 @@ def a_deletion_needs_its_permission_before_anything_is_sent(c):
 
 
 def deletions_wait_for_the_mutation_quota(c):
-    """This follows a_mutation_quota_is_waited_for."""
+    """This follows a_mutation_quota_is_waited_for. Kafka deletes in the order of random ids, so each topic must cause a wait."""
     r = Repository(c, 'team', '*\n!brokers/topics/team.*\n')
     r.delete('team.a', 'team.b', 'team.c')
     r.review()
