@@ -1,4 +1,5 @@
 """What ten times the input costs, for each kind of input: processor time, and peak memory of the whole process."""
+import contextlib
 import itertools
 import multiprocessing
 import os
@@ -114,13 +115,13 @@ def spent(run, cluster, before):
     return seconds, peak
 
 
-def written(run, d, path, text, piece=None, partitions=0):
+def written(run, d, path, text, piece=None, partitions=0, is_refused=False):
     cluster = mounts.Cluster(1, d)
     if partitions:
         with open(cluster.m + '/.state/admin/create_topics', 'w') as f:
             f.write(f'{{"topics":{{"t":{{"partitions":{partitions},"replication_factor":1}}}}}}\n')
     before = run.processor(cluster.p.pid)
-    with open(cluster.m + path, 'wb', buffering=0) as f:
+    with contextlib.suppress(OSError if is_refused else ()), open(cluster.m + path, 'wb', buffering=0) as f:
         for at in range(0, len(text), piece or len(text)):
             f.write(text[at:at + (piece or len(text))].encode())
     cluster.settle()
@@ -162,11 +163,11 @@ def spaces_before_config(run, d, n):
 
 
 def long_string(run, d, n):
-    return written(run, d, '/.state/admin/topics', '{"topics":{"' + '}' * n, piece=4096)
+    return written(run, d, '/.state/admin/topics', '{"topics":{"' + '}' * n, piece=4096, is_refused=True)
 
 
 def long_number(run, d, n):
-    return written(run, d, '/.state/admin/topics', '{"version":' + '1' * n, piece=4096)
+    return written(run, d, '/.state/admin/topics', '{"version":' + '1' * n, piece=4096, is_refused=True)
 
 
 # the larger size, in znodes, lines, entries or bytes
