@@ -106,9 +106,7 @@ static void write_record(struct record *r, enum txn_fate fate)
         undo_script_add(r->undo, UNDO_OTHER, r->first_step, NULL);
     if (r->alters_cluster && r->heading)
         summarize(r, fate);
-    if (r->alters_cluster && r->is_restoration && fate == TXN_COMMITTED)
-        undo_script_note_restoration(r->undo);
-    else if (r->alters_cluster)
+    if (r->alters_cluster)
         undo_script_note_change(
                 r->undo, fate == TXN_COMMITTED || r->applied ? CLUSTER_CHANGED : CLUSTER_MAY_HAVE_CHANGED);
 }
@@ -198,7 +196,6 @@ void record_close(const struct request *request, struct plan *plan)
     if (!r)
         return;
     r->user = request->user;
-    r->is_restoration = request->context == CONTEXT_RESTORATION;
     /* Record a removal even if there is nothing to undo. For example, it can cancel moves that have not begun. */
     r->has_effect |= request->type == REQ_UNLINK;
     enum op_type type = creates ? OP_CREATE : OP_SET;

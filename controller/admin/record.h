@@ -20,7 +20,6 @@ struct record {
     bool contradicted;          /* the cluster says that the change is already made, perhaps by another client */
     bool alters_cluster;        /* false if no value changes, or only a setting of the mount */
     bool has_effect;            /* something changes in the cluster or the mount, so the record is written */
-    bool is_restoration;        /* the write gives a removed file its old value back (CONTEXT_RESTORATION) */
     enum undo_kind kind;
     char *command, *steps;             /* the undo for the log and for the script; if NULL, nothing is recorded */
     struct config_write *config_write; /* for a write of a config; otherwise NULL */

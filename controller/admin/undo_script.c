@@ -22,8 +22,7 @@ struct undo_script {
     GHashTable *configs; /* the path of a config -> the struct steps of its latest write */
     const struct steps *latest_config;
     size_t bytes, max_bytes, dropped;
-    uint64_t n_changes; /* counts the changes that are certain and have not been restored */
-    bool may_have_changed;
+    enum cluster_change change;
     char *summary[MAX_SUMMARY];
     size_t n_summary; /* also counts the lines that `summary` has no room for */
 };
@@ -218,25 +217,14 @@ bool undo_script_mentions(struct undo_script *s, const char *text)
 void undo_script_note_change(struct undo_script *s, enum cluster_change change)
 {
     pthread_mutex_lock(&s->lock);
-    s->n_changes += change == CLUSTER_CHANGED;
-    s->may_have_changed |= change == CLUSTER_MAY_HAVE_CHANGED;
-    pthread_mutex_unlock(&s->lock);
-}
-
-void undo_script_note_restoration(struct undo_script *s)
-{
-    pthread_mutex_lock(&s->lock);
-    if (s->n_changes > 0)
-        s->n_changes--;
+    s->change = MAX(s->change, change);
     pthread_mutex_unlock(&s->lock);
 }
 
 enum cluster_change undo_script_change(struct undo_script *s)
 {
     pthread_mutex_lock(&s->lock);
-    enum cluster_change change = s->may_have_changed ? CLUSTER_MAY_HAVE_CHANGED : CLUSTER_UNCHANGED;
-    if (s->n_changes > 0)
-        change = CLUSTER_CHANGED;
+    enum cluster_change change = s->change;
     pthread_mutex_unlock(&s->lock);
     return change;
 }

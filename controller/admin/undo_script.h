@@ -51,8 +51,6 @@ bool undo_script_mentions(struct undo_script *s, const char *text);
 /* The combined effect of all recorded writes on the cluster. */
 enum cluster_change { CLUSTER_UNCHANGED, CLUSTER_MAY_HAVE_CHANGED, CLUSTER_CHANGED };
 void undo_script_note_change(struct undo_script *s, enum cluster_change change);
-/* Notes that a removed file has its old value again, so that its removal no longer counts as a change. */
-void undo_script_note_restoration(struct undo_script *s);
 enum cluster_change undo_script_change(struct undo_script *s);
 /* The summary has a line for each change of the cluster, oldest first. This takes ownership of `line`. */
 void undo_script_add_to_summary(struct undo_script *s, char *line);

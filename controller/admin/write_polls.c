@@ -104,8 +104,6 @@ bool tree_node_reread(const struct admin *a, const char *path, struct tree_node 
     if (!admin_reread(a, path, plan))
         return false;
     ret->exists = mirror_get(a->mirror, path, &ret->now, &ret->seen) == ZOK;
-    if (!plan->fresh_value)
-        plan->fresh_value = bytes_ref(ret->now);
     return true;
 }
 

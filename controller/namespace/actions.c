@@ -3,6 +3,7 @@
 #include <string.h>
 #include "controller/admin/topics/bare_topics.h"
 #include "controller/admin/write.h"
+#include "controller/admin/write_polls.h"
 #include "controller/config/notifications.h"
 #include "controller/admin/record.h"
 #include "controller/admin/runner.h"
@@ -15,7 +16,6 @@
 #include "controller/namespace/password_text.h"
 #include "controller/namespace/plain_edit.h"
 #include "controller/namespace/polled_rules.h"
-#include "controller/namespace/restored.h"
 #include "controller/namespace/schema.h"
 #include "controller/namespace/written_text.h"
 #include "controller/state/advice.h"
@@ -389,9 +389,37 @@ static bool refuse_during_migration(const struct actions *a, struct plan *ret)
     return is_migrating;
 }
 
+bool actions_has_settings(struct mirror *mirror, const char *path)
+{
+    g_autoptr(Bytes) data = lookup_data(mirror, path);
+    if (!data || data->len == 0)
+        return false;
+    if (!path_is_under(path, "/config")) {
+        g_autoptr(GArray) acls = acls_decode(data);
+        return acls->len > 0 || !acls_are_all(acls, data);
+    }
+    g_autoptr(GHashTable) pairs = config_pairs(data);
+    return g_hash_table_size(pairs) > 0 || !config_is_well_formed(data);
+}
+
+/* The values would be gone before the new file is judged, and would stay gone if that is refused. */
+static bool refuse_replacement(const struct admin *a, const struct request *r, struct plan *ret)
+{
+    if (!r->begins_replacement)
+        return false;
+    if (admin_kind(a).polled && !admin_reread(a, r->path, ret))
+        return true;
+    if (!actions_has_settings(a->mirror, r->path))
+        return false;
+    plan_refuse(ret, EPERM,
+            "this program removes the file in order to replace or move it, which would drop its values first. Write it "
+            "with > or plain cp, or use kafkafs --apply");
+    return true;
+}
+
 static void plan_for_source(const struct actions *a, const struct request *request, struct plan *ret)
 {
-    if (!polled_rules_read_needs(&a->admin, request, ret))
+    if (!polled_rules_read_needs(&a->admin, request, ret) || refuse_replacement(&a->admin, request, ret))
         return;
     if (polled_rules_begin(a, request, ret) || refuse_during_migration(a, ret))
         return;
@@ -429,14 +457,6 @@ static void plan_saved_tree(struct actions *a, const struct request *r, struct p
     }
 }
 
-static void plan_restoration(const struct actions *a, const struct request *r, struct plan *ret)
-{
-    if (restored_refuse_overwrite(&a->admin, r, ret))
-        return;
-    plan_for_source(a, r, ret);
-    restored_finish_plan(&a->admin, r, ret);
-}
-
 static void plan_state_write(const struct actions *a, const struct request *r, struct plan *ret)
 {
     static const struct state_operations none;
@@ -469,8 +489,6 @@ void actions_plan_reviewed(
     bare_topics_begin_write(a->admin.bare_topics, request);
     if (request->context == CONTEXT_STATE)
         plan_state_write(a, request, ret);
-    else if (request->context == CONTEXT_RESTORATION)
-        plan_restoration(a, request, ret);
     else if (request->in_saved_tree && !a->admin.guard)
         plan_saved_tree(&writing, request, ret);
     else

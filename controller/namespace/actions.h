@@ -21,3 +21,5 @@ void actions_plan_reviewed(
         const struct actions *shared, const struct request *request, struct review *review, struct plan *ret);
 /* Can `path` be written at all, or be created? 0, or an errno with a reason to be freed. Pure. */
 int actions_may_write(const char *path, bool creates, char **ret_why);
+/* Implements policy.has_settings. A value that cannot be decoded may have some. */
+bool actions_has_settings(struct mirror *mirror, const char *path);

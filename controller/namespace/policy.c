@@ -17,7 +17,6 @@
 #include "controller/namespace/admin_actions.h"
 #include "controller/namespace/config_text.h"
 #include "controller/namespace/password_text.h"
-#include "controller/namespace/restored.h"
 #include "controller/namespace/schema.h"
 #include "controller/namespace/written_text.h"
 #include "controller/state/advice.h"
@@ -61,7 +60,7 @@ static struct path_traits describe(void *ctx, const char *path)
     if (!(flags & PATH_NOT_KAFKAS) || (a->guard && path_depth(path) == 1))
         flags |= PATH_MANAGED;
     if (flags & PATH_ENTITY)
-        flags |= PATH_RESTORED;
+        flags |= PATH_SETTINGS;
     if (row->operations.remove == plan_cancellation)
         flags |= PATH_CANCELS;
     if (!a->as_live)
@@ -84,9 +83,16 @@ static bool names_topic(struct mirror *mirror, const char *path)
     return ((row->flags & PATH_NAMED_BY_TOPIC) || is_topic_acl) && mirror_exists(mirror, topic);
 }
 
-static char *without_secrets(void *ctx, const char *path, const struct bytes *value)
+static uint64_t topic_of(struct mirror *mirror, const char *path)
 {
-    return restored_without_secrets(&((struct kafka_policy *)ctx)->actions.admin, path, value);
+    if (!(path_row_of(path)->flags & PATH_NAMED_BY_TOPIC))
+        return 0;
+    g_autofree char *topic_path = path_join("/brokers/topics", path_name(path));
+    mirror_rdlock(mirror);
+    const struct znode *topic = mirror_find(mirror, topic_path);
+    uint64_t ino = topic ? znode_ino(topic) : 0;
+    mirror_unlock(mirror);
+    return ino;
 }
 
 static int check_lines(
@@ -212,13 +218,13 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
     p->table = (struct policy){
             .ctx = p,
             .guard = config->guard,
-            .refuses_cleanup = config->as_live,
+            .guards_moves = config->guards_moves,
             .asks_recursion = config->as_live,
             .sentinels = sentinels,
             .describe = describe,
             .name_in_use = names_topic,
-            .topic_of = restored_topic_of,
-            .without_secrets = without_secrets,
+            .topic_of = topic_of,
+            .has_settings = actions_has_settings,
             .may_write = actions_may_write,
             .why_needed = schema_why_needed,
             .check_lines = check_lines,

@@ -31,6 +31,7 @@ struct kafka_policy_config {
     void *ctx;
     bool as_live;              /* as in struct admin */
     bool guard;                /* accidents are refused; only with `as_live` */
+    bool guards_moves;         /* as in struct policy */
     enum confirm_mode confirm; /* only with `as_live` */
     struct health_options health;
     bool waits;  /* false with --wait=none */

@@ -179,6 +179,7 @@ static int open_cluster(struct app *a, char **why)
             .poller = a->source.poller,
             .as_live = guards_by_default || o->guard == GUARD_ON,
             .guard = !o->raw && (o->guard == GUARD_ON || (guards_by_default && o->guard == GUARD_DEFAULT)),
+            .guards_moves = o->guard != GUARD_OFF,
             .confirm = o->confirm,
             .adopt = o->adopt,
             .raw = o->raw,

@@ -135,6 +135,7 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
             .covered = config->covered,
             .ctx = config->ctx,
             .as_live = config->as_live,
+            .guards_moves = config->guards_moves,
             .guard = config->guard,
             .confirm = config->confirm,
             .notify = config->notify,

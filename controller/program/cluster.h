@@ -28,7 +28,7 @@ struct cluster_config {
     struct source_port source;
     const struct executor *executor; /* these two as in struct source */
     struct poller *poller;
-    bool as_live, guard; /* controller/namespace/policy.h */
+    bool as_live, guard, guards_moves; /* controller/namespace/policy.h */
     enum confirm_mode confirm;
     bool adopt; /* host log dirs that hold messages */
     bool raw;

@@ -116,10 +116,6 @@ static void on_unmounted(struct app *a)
     run_undo_save(a, s->undo_command, saved_plan);
     if (run_report_lost_writes(a))
         s->status = DAEMON_FAILED_UNSEEN;
-    if (mount_has_kept_removed_file(a->mount)) {
-        run_say("a program removed a file that it had failed to replace; the file was kept with its old value");
-        s->status = DAEMON_FAILED_UNSEEN;
-    }
     if (has_lost_moves)
         s->status = DAEMON_FAILED_UNSEEN;
 }

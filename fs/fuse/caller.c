@@ -4,9 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
-#include <sched.h>
 #include <signal.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/syscall.h>
@@ -14,11 +12,6 @@
 #include "fs/base/process_watch.h"
 #include "fs/fuse/callers/proc_files.h"
 #include "fs/fuse/callers/programs.h"
-
-/* /proc shows the system call of a process that sleeps. The caller may be about to fall asleep, and a yield usually
- * lets it. A caller with a low priority gets the processor only if this thread sleeps, for a millisecond at a time. */
-#define MAX_YIELDS 20
-#define MAX_SLEEPS 1000
 
 #ifndef PIDFD_THREAD
 #define PIDFD_THREAD O_EXCL /* Linux 6.9 */
@@ -58,104 +51,6 @@ pid_t process_proc_id(pid_t pid)
 static pid_t caller_pid(fuse_req_t req)
 {
     return proc_pid(fuse_req_ctx(req)->pid);
-}
-
-struct call {
-    long number;
-    unsigned long args[4];
-};
-
-/* proc(5), /proc/PID/syscall. False: unknown. */
-static bool caller_call(fuse_req_t req, struct call *ret)
-{
-    g_autofree char *path = g_strdup_printf("/proc/%d/syscall", caller_pid(req));
-    for (int i = 0; i < MAX_YIELDS + MAX_SLEEPS; i++) {
-        g_autofree char *text = NULL;
-        if (!g_file_get_contents(path, &text, NULL, NULL))
-            return false;
-        if (!g_str_has_prefix(text, "running"))
-            return sscanf(text, "%ld %lx %lx %lx %lx", &ret->number, &ret->args[0], &ret->args[1], &ret->args[2],
-                           &ret->args[3]) == 5;
-        if (i < MAX_YIELDS)
-            sched_yield();
-        else
-            g_usleep(1000);
-    }
-    return false;
-}
-
-/* 0 for any other call. */
-static unsigned long open_flags(const struct call *call)
-{
-#ifdef SYS_open
-    if (call->number == SYS_open)
-        return call->args[1];
-#endif
-    return call->number == SYS_openat ? call->args[2] : 0;
-}
-
-static bool makes_name(const struct call *call)
-{
-#ifdef SYS_mkdir
-    if (call->number == SYS_mkdir || call->number == SYS_mknod || call->number == SYS_symlink)
-        return true;
-#endif
-    return call->number == SYS_mkdirat || call->number == SYS_mknodat || call->number == SYS_symlinkat;
-}
-
-/* link(2) looks up both of its paths. Returns whether the new one, which is at this address, ends in `name`. */
-static bool links_to(fuse_req_t req, unsigned long address, const char *name)
-{
-    char text[PATH_MAX + 1] = "";
-    g_autofree char *memory = g_strdup_printf("/proc/%d/mem", caller_pid(req));
-    int fd = open(memory, O_RDONLY | O_CLOEXEC);
-    if (fd < 0)
-        return false;
-    /* A page after the string can belong to a file of this mount, and reading that would hang it. */
-    for (size_t i = 0; i < PATH_MAX; i++)
-        if (pread(fd, &text[i], 1, (off_t)(address + i)) != 1 || text[i] == '\0')
-            break;
-    close(fd);
-    g_autofree char *last = g_path_get_basename(text);
-    return g_strcmp0(last, name) == 0;
-}
-
-enum system_call caller_syscall(fuse_req_t req, const char *name)
-{
-    struct call call;
-    if (!caller_call(req, &call))
-        return SYSCALL_UNKNOWN;
-    unsigned long flags = open_flags(&call);
-    if (makes_name(&call) || ((flags & O_CREAT) && (flags & O_EXCL)))
-        return SYSCALL_CREATE_EXCLUSIVE;
-    if (flags & O_CREAT)
-        return SYSCALL_CREATE;
-    switch (call.number) {
-    case SYS_utimensat:
-        return call.args[2] == 0 ? SYSCALL_TOUCH : SYSCALL_SET_ATTRIBUTES;
-    case SYS_linkat:
-        return name && links_to(req, call.args[3], name) ? SYSCALL_LINK : SYSCALL_OTHER;
-#ifdef SYS_chmod
-    case SYS_link:
-        return name && links_to(req, call.args[1], name) ? SYSCALL_LINK : SYSCALL_OTHER;
-    case SYS_chmod:
-    case SYS_chown:
-    case SYS_lchown:
-#endif
-    case SYS_fchmodat:
-    case SYS_fchownat:
-    case SYS_setxattr:
-    case SYS_lsetxattr:
-        return SYSCALL_SET_ATTRIBUTES;
-    default:
-        return SYSCALL_OTHER;
-    }
-}
-
-bool caller_opens_to_write(fuse_req_t req)
-{
-    struct call call;
-    return caller_call(req, &call) && (open_flags(&call) & O_ACCMODE) == O_WRONLY;
 }
 
 static uint64_t signals_after(const char *status, const char *key)

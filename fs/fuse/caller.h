@@ -10,10 +10,6 @@
 #include "fs/fuse/callers/operation.h"
 #include "fs/fuse/fusefs.h"
 
-/* `name` is the one that is being looked up, and may be NULL. */
-enum system_call caller_syscall(fuse_req_t req, const char *name);
-/* Is it in an open(2) for writing only? */
-bool caller_opens_to_write(fuse_req_t req);
 /* Returns whether a signal that it has not blocked is pending, other than SIGCHLD, SIGURG and SIGWINCH. An interrupted
  * caller can have none, because another of its threads has taken the signal. Returns true if /proc does not tell. */
 bool caller_has_signal(fuse_req_t req);

@@ -1,7 +1,6 @@
 /* Stat and read of the files of `.state` whose content is computed (snapshot.h). */
 #include <errno.h>
 #include <fcntl.h>
-#include "fs/fuse/caller.h"
 #include "fs/fuse/refusal.h"
 #include "fs/fuse/snapshot.h"
 #include "fs/fuse/virtual.h"
@@ -32,8 +31,7 @@ void computed_getattr(fuse_req_t req, struct inode *i, const struct fuse_file_in
     note_seek(m, fi);
     if (i->opens > 0 && snapshot_holds(v->snapshot)) {
         reply_attr(req, i);
-    } else if (!outage_admits(m, v->path) || (v->kind == VIRTUAL_WRITABLE && caller_opens_to_write(req))) {
-        /* An open asks too, for the permissions. A writer must not wait for the content. */
+    } else if (!outage_admits(m, v->path)) {
         computed_reply_size(req, i, NULL, snapshots_epoch(m));
     } else {
         enum state_query query = v->kind == VIRTUAL_LINK ? STATE_READLINK : STATE_READ;

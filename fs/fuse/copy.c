@@ -2,7 +2,7 @@
 
 #include <string.h>
 #include "fs/fuse/caller.h"
-#include "fs/fuse/callers/programs.h"
+#include "fs/fuse/callers/callers.h"
 #include "fs/fuse/name.h"
 #include "fs/tree/path.h"
 
@@ -52,6 +52,19 @@ bool copy_makes(fuse_req_t req, const struct entry *entry)
         return false;
     g_autofree char *directory = entry->type == ENTRY_DATA ? g_strdup(entry->path) : path_parent(entry->path);
     return made_all(req, directory) && !(entry->directory && made_by_caller(req, entry->path));
+}
+
+void copy_note_mtime(fuse_req_t req, struct inode *i)
+{
+    struct mount *m = mount_of(req);
+    g_autofree char *path = inode_path(m->inodes, i), *parent = path_parent(path);
+    bool is_below_top = is_kept(m, path, false);
+    if (!is_below_top && !is_kept(m, path, true))
+        return;
+    struct operation op = callers_describe(req, OPERATION_SET_MTIME,
+            (struct operand){.type = inode_is_data(i) ? OPERAND_DATA : OPERAND_ZNODE, .path = path});
+    op.copies_tree = made_all(req, is_below_top ? parent : path);
+    callers_judge(m, &op);
 }
 
 /* The kernel gives the EEXIST itself, after a lookup, so this is the last request that is known to belong to a copy. */

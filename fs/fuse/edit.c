@@ -3,7 +3,6 @@
 #include <errno.h>
 #include "fs/base/clock.h"
 #include "fs/fuse/callers/edits.h"
-#include "fs/fuse/callers/restoration.h"
 #include "fs/fuse/edit_plan.h"
 #include "fs/fuse/notify.h"
 #include "fs/fuse/refusal.h"
@@ -18,11 +17,10 @@
 static void committed(struct txn *txn, void *arg);
 static void command_answered(void *arg, int err);
 static void work_ended(void *edit, int err, const char *why);
-static void restored(struct edit *done, int err);
 
-static struct edit *edit_alloc(
-        struct mount *m, enum request_type type, const char *path, void (*finish)(struct edit *e, int err))
+struct edit *edit_new(fuse_req_t req, enum request_type type, const char *path, void (*finish)(struct edit *e, int err))
 {
+    struct mount *m = mount_of(req);
     struct edit *e = g_new0(struct edit, 1);
     e->mount = m;
     e->type = type;
@@ -31,23 +29,9 @@ static struct edit *edit_alloc(
     e->requester = notices_requester(m->config.notices);
     e->change = notices_begin_change(m->config.notices);
     e->gen = settle_hold_background_now(m->settle);
-    return e;
-}
-
-struct edit *edit_new(fuse_req_t req, enum request_type type, const char *path, void (*finish)(struct edit *e, int err))
-{
-    struct edit *e = edit_alloc(mount_of(req), type, path, finish);
     e->req = req;
     e->request.user = fuse_req_ctx(req)->uid;
     e->pid = fuse_req_ctx(req)->pid;
-    return e;
-}
-
-struct edit *edit_new_removal(fuse_req_t req, const char *path, bool is_data, void (*finish)(struct edit *e, int err))
-{
-    struct edit *e =
-            edit_new(req, is_data ? REQ_SET : REQ_UNLINK, path, finish); /* Without `.data`, the data is null. */
-    e->is_restorable = policy_path_is(e->mount->policy, path, PATH_RESTORED);
     return e;
 }
 
@@ -62,9 +46,6 @@ void edit_free(struct edit *e)
     bytes_unref(e->shown);
     g_free(e->reason);
     g_free(e->early.path);
-    g_clear_pointer(&e->restoration.paths, g_ptr_array_unref);
-    g_free(e->restoration.names);
-    g_free(e->restoration.lost_value);
     inode_unref(e->inode);
     handle_unref(e->handle);
     znode_unref(e->node);
@@ -108,36 +89,6 @@ static void send_to_store(struct edit *e)
     txn->report = e->request.report;
     settle_hold(e->mount->settle, txn->gen); /* The commit is visible before its consequences are held. */
     store_submit(e->mount->config.store, txn);
-}
-
-/* Returns the edit that restores the next file for a failed one, or NULL. */
-static struct edit *next_restoration(struct edit *failed)
-{
-    struct removed_file removed;
-    const char *path = restoration_next(failed, /* only_target= */ edit_gets_second_plan(failed), &removed);
-    if (!path)
-        return NULL;
-    struct edit *e = edit_alloc(failed->mount, REQ_SET, path, restored);
-    e->value = removed.value;
-    e->request.topic = removed.topic;
-    e->creation = CREATION_IF_MISSING;
-    e->call = CALL_LAST_CLOSE;
-    e->request.context = CONTEXT_RESTORATION;
-    e->request.user = failed->request.user;
-    e->arg = failed;
-    return e;
-}
-
-/* For a failed edit that has nothing more to restore. */
-static enum edit_state end_failure(struct edit *e)
-{
-    if (edit_gets_second_plan(e)) {
-        begin_step(e, e->request.step);
-        return EDIT_READY;
-    }
-    if (e->request.context != CONTEXT_RESTORATION)
-        edit_log_failure(e);
-    return edit_decide_quietly(e, e->err);
 }
 
 /* Ends a step that has its outcome. Returns true if another one follows. */
@@ -186,7 +137,6 @@ static void advance(struct edit *e, enum edit_state from, enum edit_state state)
 {
     struct mount *m = e->mount;
     WORK_FOR(e->requester);
-    struct edit *restoration = NULL;
     g_assert(e->state == from);
     for (;;) {
         e->state = state;
@@ -226,15 +176,8 @@ static void advance(struct edit *e, enum edit_state from, enum edit_state state)
             prompts_add(m->prompts, e, g_steal_pointer(&e->plan.prompt));
             return;
         case EDIT_FAILED:
-            restoration = next_restoration(e);
-            state = restoration ? EDIT_AWAITS_RESTORATION : end_failure(e);
-            break;
-        case EDIT_AWAITS_RESTORATION:
-            /* The loop goes on with that edit. On the planner, its end cannot deepen this thread's stack. */
-            e = restoration;
-            count_edit(m, 1);
-            begin_step(e, 0);
-            state = EDIT_AWAITS_PLANNER;
+            edit_log_failure(e);
+            state = edit_decide_quietly(e, e->err);
             break;
         case EDIT_DECIDED:
             if (end_step(e))
@@ -283,25 +226,11 @@ void edit_submit_refusal(struct edit *e, int err, const char *why)
     edit_submit(e);
 }
 
-void edit_refuse_name(fuse_req_t req, const char *target, int err, const char *subject, const char *why)
-{
-    struct edit *e = edit_new(req, REQ_CREATE, subject, edit_reply_err);
-    e->new_path = g_strdup(target);
-    e->call = CALL_NAME_CHANGE;
-    plan_refuse(&e->plan, err, "%s", why);
-    e->plan.of_source = true;
-    edit_submit_refusal(e, err, why);
-}
-
 struct ruling edit_judge(fuse_req_t req, struct operation *op)
 {
     struct ruling r = callers_judge(mount_of(req), op);
     g_autofree char *why = g_steal_pointer(&r.reason);
-    bool is_removal = op->type == OPERATION_UNLINK || op->type == OPERATION_RMDIR;
-    const char *target = op->type == OPERATION_RENAME ? op->target.path : op->file.path;
-    if (why && !is_removal)
-        edit_refuse_name(req, target, r.err, r.subject, why);
-    else if (why)
+    if (why)
         refuse(req, r.err, r.subject, "%s", why);
     else if (r.type == RULING_REFUSE)
         fuse_reply_err(req, r.err);
@@ -385,15 +314,7 @@ static void command_answered(void *arg, int err)
     advance(e, EDIT_AWAITS_COMMAND, has_logged ? edit_decide_quietly(e, err) : edit_decide(e, err, NULL));
 }
 
-static void restored(struct edit *done, int err)
-{
-    struct edit *failed = done->arg;
-    restoration_note(failed, done);
-    edit_free(done);
-    advance(failed, EDIT_AWAITS_RESTORATION, EDIT_FAILED);
-}
-
-/* If the work was dropped, the edit fails. Its change is stored, so nothing is restored. */
+/* If the work was dropped, the edit fails. Its change stays stored. */
 static void work_ended(void *edit, int err, const char *why)
 {
     struct edit *e = edit;

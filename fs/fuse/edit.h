@@ -14,7 +14,7 @@
 /*
  * NEW -> READY -> [AWAITS_PLANNER] -> PLANNING -> [AWAITS_STORE or AWAITS_COMMAND] -> DECIDED -> [AWAITS_WORK] -> DONE
  *
- * A failure passes through FAILED before DECIDED, and from there through AWAITS_RESTORATION for each removed file.
+ * A failure passes through FAILED before DECIDED.
  *
  * These are all the places where an edit waits. advance() in edit.c makes every transition.
  *
@@ -24,7 +24,6 @@
  *   AWAITS_COMMAND      command_answered()   any             DECIDED
  *   AWAITS_ANSWER       edit_go_on()         ask             READY
  *                       edit_decline()       ask             DECIDED
- *   AWAITS_RESTORATION  restored()           any             FAILED
  *   AWAITS_WORK         work_ended()         wait, or any    DONE
  */
 enum edit_state {
@@ -34,11 +33,10 @@ enum edit_state {
     EDIT_PLANNING,
     EDIT_AWAITS_STORE,
     EDIT_AWAITS_COMMAND,
-    EDIT_AWAITS_ANSWER,      /* A person is asked at the terminal (prompts.h). */
-    EDIT_FAILED,             /* Its reason has not been logged yet. */
-    EDIT_AWAITS_RESTORATION, /* A file that its process has removed gets its old value back (restoration.h). */
-    EDIT_DECIDED,            /* It has its outcome, or becomes READY for its next step or request. */
-    EDIT_AWAITS_WORK,        /* The cluster acts on the change (waits.h). */
+    EDIT_AWAITS_ANSWER, /* A person is asked at the terminal (prompts.h). */
+    EDIT_FAILED,        /* Its reason has not been logged yet. */
+    EDIT_DECIDED,       /* It has its outcome, or becomes READY for its next step or request. */
+    EDIT_AWAITS_WORK,   /* The cluster acts on the change (waits.h). */
     EDIT_DONE,
 };
 
@@ -61,17 +59,6 @@ enum edit_extent {
     EXTENT_TRUNCATION, /* The value ends at `offset`. */
 };
 
-/* The progress of restoration.h for one failed edit. */
-struct restoration {
-    GPtrArray *paths; /* of RULING_RESTORE; NULL until they are needed */
-    guint next;
-    bool has_restored_target, has_timed_out;
-    unsigned others, failed;
-    char *names; /* of the other restored files that no line has named yet; may be NULL */
-    bool has_logged_names;
-    char *lost_value; /* of the written file, if that was not restored; may be NULL */
-};
-
 struct edit {
     struct mount *mount;
     fuse_req_t req;
@@ -85,9 +72,7 @@ struct edit {
     enum edit_creation creation;
     enum edit_extent extent;
     int64_t offset;
-    struct znode *node;  /* If `path` names another znode by now, the edit fails with ESTALE. May be NULL. */
-    bool is_restorable;  /* It removes a file with PATH_RESTORED. */
-    bool may_be_skipped; /* If a guard refuses that, it succeeds with a warning, and the file stays. */
+    struct znode *node; /* If `path` names another znode by now, the edit fails with ESTALE. May be NULL. */
 
     /* ---- what happens after the outcome ---- */
     /* May be NULL. Returns true if it has filled in another request, which is then planned in place of finishing. */
@@ -104,10 +89,7 @@ struct edit {
     bool has_left_foreground;
 
     /* ---- set by the files of callers/ ---- */
-    struct process_history *waiting_process; /* may be NULL */
-    uint64_t topic;                          /* as in struct operation */
-    int64_t began_ms;                        /* as in struct operation */
-    struct restoration restoration;
+    uint64_t topic; /* as in struct operation */
 
     /* ---- set by edit.c ---- */
     enum edit_state state;
@@ -143,11 +125,6 @@ void edit_free(struct edit *e);
 void edit_submit(struct edit *e);
 /* Submits an edit that is refused without a plan. */
 void edit_submit_refusal(struct edit *e, int err, const char *why);
-/* Refuses to put something at `target`, after restoring what the caller has removed for it. The line is about
- * `subject`. */
-void edit_refuse_name(fuse_req_t req, const char *target, int err, const char *subject, const char *why);
-/* Returns an edit that removes a file, or the `.data` of a directory. */
-struct edit *edit_new_removal(fuse_req_t req, const char *path, bool is_data, void (*finish)(struct edit *e, int err));
 /* Asks the rules about a request for a change. If they refuse it, this has replied. */
 struct ruling edit_judge(fuse_req_t req, struct operation *op);
 /* The planner's work, for worker_new(). */

@@ -4,7 +4,6 @@
 #include <fcntl.h>
 #include "fs/fuse/caller.h"
 #include "fs/fuse/callers/edits.h"
-#include "fs/fuse/callers/restoration.h"
 #include "fs/fuse/callers/writer.h"
 #include "fs/fuse/refusal.h"
 #include "fs/tree/path.h"
@@ -19,7 +18,7 @@ const char *edit_subject(const struct edit *e)
 
 void edit_log_warnings(const struct edit *e)
 {
-    if (!e->plan.reason || e->request.context == CONTEXT_RESTORATION)
+    if (!e->plan.reason)
         return;
     g_auto(GStrv) lines = g_strsplit(e->plan.reason, "\n", -1);
     for (char **line = lines; *line; line++)
@@ -48,19 +47,12 @@ enum edit_state edit_decide(struct edit *e, int err, const char *why)
     return EDIT_FAILED;
 }
 
-/* Many reasons end with a command to copy, so what was restored comes first. */
 void edit_log_failure(struct edit *e)
 {
-    g_autofree char *summary = restoration_summary(e);
-    if (summary && e->handle) {
-        g_free(e->handle->restored);
-        e->handle->restored = g_strdup(summary);
-    }
-    const char *prefix = e->handle ? e->handle->restored : summary;
-    if (e->is_reason_known && !prefix)
+    if (e->is_reason_known)
         journal_error_quietly(e->mount->errors, e->err, edit_subject(e), e->reason);
     else
-        journal_error(e->mount->errors, e->err, edit_subject(e), "%s%s", prefix ? prefix : "", e->reason);
+        journal_error(e->mount->errors, e->err, edit_subject(e), "%s", e->reason);
 }
 
 /* ---- planning: what does the request mean for the tree as it is now? ---- */
@@ -98,7 +90,7 @@ static int look(struct edit *e)
     mirror_rdlock(mirror);
     struct znode *n = mirror_find_shown(mirror, e->path);
     g_autofree char *parent = n ? NULL : path_parent(e->path);
-    bool parent_exists = n || mirror_find(mirror, parent) || e->request.context == CONTEXT_RESTORATION;
+    bool parent_exists = n || mirror_find(mirror, parent);
     if (n) {
         data = bytes_ref(znode_data(n));
         e->seen = *znode_stat(n);
@@ -156,7 +148,7 @@ static void complete_request(struct edit *e)
 void edit_read_shown(struct edit *e)
 {
     e->shown = bytes_unref(e->shown);
-    if (e->handle || e->is_restorable || e->new_path)
+    if (e->handle || e->new_path)
         mirror_get(e->mount->mirror, edit_target(e), &e->shown, NULL);
 }
 
@@ -164,7 +156,6 @@ void edit_read_shown(struct edit *e)
 static bool ask_rules(struct edit *e)
 {
     struct operation op = callers_describe_edit(e);
-    e->request.is_provisional = false;
     if (op.type != OPERATION_WRITE)
         return false;
     struct ruling r = callers_judge(e->mount, &op);
@@ -174,8 +165,6 @@ static bool ask_rules(struct edit *e)
             e->handle->failed = r.err;
     } else if (r.type == RULING_PRETEND_DONE) {
         e->plan.type = PLAN_NOTHING;
-    } else if (!e->value || e->value->len > 0) { /* With the file back, an empty value would pass as no change. */
-        e->request.is_provisional = callers_removal(e->mount, &op) == REMOVAL_DONE;
     }
     return r.type != RULING_GO_ON;
 }
@@ -200,22 +189,10 @@ static bool writes_to_gone_marker(const struct edit *e, int err)
     return is_gone && e->extent != EXTENT_WHOLE && policy_path_is(e->mount->policy, e->path, PATH_MARKER);
 }
 
-bool edit_gets_second_plan(const struct edit *e)
-{
-    const struct plan *plan = &e->plan;
-    bool is_invalid = plan->refusal == REFUSAL_PLAIN && plan->err == EINVAL;
-    return e->request.is_provisional && plan->type == PLAN_REFUSE && (is_invalid || plan->refusal == REFUSAL_HELD);
-}
-
 static enum edit_state after_refusal(struct edit *e)
 {
     const struct plan *plan = &e->plan;
-    if (e->may_be_skipped && plan->err == EPERM && plan->reason) {
-        journal_error(
-                e->mount->errors, 0, e->path, "git may overwrite this file, but it was not removed: %s", plan->reason);
-        return edit_decide(e, 0, NULL);
-    }
-    if (plan->refusal != REFUSAL_PLAIN && e->handle && !edit_gets_second_plan(e))
+    if (plan->refusal != REFUSAL_PLAIN && e->handle)
         e->handle->failed = plan->err;
     return edit_decide(e, plan->err, plan->reason);
 }
@@ -232,8 +209,6 @@ enum edit_state edit_make_plan(struct edit *e)
     ask_policy(e);
     if (plan->type == PLAN_REFUSE)
         return after_refusal(e);
-    if (e->type == REQ_APPEND && e->restoration.has_restored_target)
-        plan_warn(plan, "the old value of this removed file was restored, because the line was refused without it");
     if (e->request.dry_run)
         return edit_decide(e, 0, NULL);
     if (plan->type == PLAN_TXN) /* Its warnings wait for the commit. */

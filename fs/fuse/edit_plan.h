@@ -13,8 +13,5 @@ void edit_log_failure(struct edit *e);
 bool edit_depends_on_node(const struct edit *e);
 /* Sets e->shown. */
 void edit_read_shown(struct edit *e);
-/* A write can be refused or held only because its file was removed first, which makes each of its keys new. So it is
- * judged again when the file is back. */
-bool edit_gets_second_plan(const struct edit *e);
 /* Asks the policy, and returns the next state. */
 enum edit_state edit_make_plan(struct edit *e);

@@ -1,8 +1,8 @@
 #include "fs/fuse/gate.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <string.h>
-#include "fs/fuse/caller.h"
 #include "fs/fuse/callers/callers.h"
 #include "fs/fuse/first_read.h"
 #include "fs/fuse/name.h"
@@ -63,30 +63,33 @@ static int read_error(struct mount *m, fuse_ino_t ino, const char *name)
     return err;
 }
 
-/* Outside `.state` only a change gets a line, because any program may look at the tree at any time. */
-static void reply_unknown(fuse_req_t req, int err, fuse_ino_t ino, const char *name, const char *why)
+/* What a request shows of its system call. The kernel asks for names and attributes before any of them. */
+enum intent { READS, MAY_CHANGE, CHANGES };
+
+/* Outside `.state`, a mere read gets no line, because any program may look at the tree at any time. */
+static void reply_unknown(
+        fuse_req_t req, int err, fuse_ino_t ino, const char *name, const char *why, enum intent intent)
 {
     g_autofree char *path = refusal_path(mount_of(req), ino, name && *name ? name : NULL);
-    if (caller_opens_to_write(req) || caller_syscall(req, NULL) == SYSCALL_CREATE_EXCLUSIVE) {
-        refuse(req, err, path, "%s", why);
-        return;
-    }
-    callers_note_failed_lookup(req, err, path, why);
+    if (intent == CHANGES)
+        journal_error(mount_of(req)->errors, err, path, "%s", why);
+    else if (intent == MAY_CHANGE)
+        callers_note_failed_lookup(req, err, path, why);
     fuse_reply_err(req, err);
 }
 
 /* Each failure in `.state` has its reason in `errors`. */
-static void reply_unreachable(fuse_req_t req, fuse_ino_t ino, const char *name)
+static void reply_unreachable(fuse_req_t req, fuse_ino_t ino, const char *name, enum intent intent)
 {
     struct inode *i = inode_get(mount_of(req)->inodes, ino);
     if (i && i->type == INODE_VIRTUAL)
         refuse(req, ETIMEDOUT, i->virtual_file->path, UNREACHABLE);
     else
-        reply_unknown(req, ETIMEDOUT, ino, name, UNREACHABLE);
+        reply_unknown(req, ETIMEDOUT, ino, name, UNREACHABLE, intent);
     inode_unref(i);
 }
 
-static void reply_unreadable(fuse_req_t req, int err, fuse_ino_t ino, const char *name)
+static void reply_unreadable(fuse_req_t req, int err, fuse_ino_t ino, const char *name, enum intent intent)
 {
     const struct policy *policy = mount_of(req)->policy;
     g_autofree char *path = refusal_path(mount_of(req), ino, NULL);
@@ -94,20 +97,20 @@ static void reply_unreadable(fuse_req_t req, int err, fuse_ino_t ino, const char
             err == EOPNOTSUPP && policy->unsupported_advice ? policy->unsupported_advice(policy->ctx, path) : NULL;
     g_autofree char *why =
             g_strjoin("; ", "the mount cannot read this part of the tree, so it cannot change it", advice, NULL);
-    reply_unknown(req, err, ino, name, why);
+    reply_unknown(req, err, ino, name, why, intent);
 }
 
 /* True: it has been refused. `content`: more is asked for than what it is. */
-static bool refuses(fuse_req_t req, fuse_ino_t ino, const char *name, bool content)
+static bool refuses(fuse_req_t req, fuse_ino_t ino, const char *name, bool content, enum intent intent)
 {
     struct mount *m = mount_of(req);
     if (!store_in_reach(m->config.store) && !is_allowed(m, ino, name)) {
-        reply_unreachable(req, ino, name);
+        reply_unreachable(req, ino, name, intent);
         return true;
     }
     int err = content ? read_error(m, ino, name) : 0;
     if (err != 0)
-        reply_unreadable(req, err, ino, name);
+        reply_unreadable(req, err, ino, name, intent);
     return err != 0;
 }
 
@@ -154,7 +157,7 @@ static void handle_when_read(fuse_req_t req, struct gated_request g)
 
 static void lookup_if_known(fuse_req_t req, struct gated_request *g)
 {
-    if (is_virtual(req, g->ino) || !refuses(req, g->ino, g->name, true))
+    if (is_virtual(req, g->ino) || !refuses(req, g->ino, g->name, true, MAY_CHANGE))
         op_lookup(req, g->ino, g->name);
 }
 
@@ -165,7 +168,7 @@ void gate_lookup(fuse_req_t req, fuse_ino_t parent, const char *name)
 
 static void getattr_if_known(fuse_req_t req, struct gated_request *g)
 {
-    if (!refuses(req, g->ino, NULL, false))
+    if (!refuses(req, g->ino, NULL, false, MAY_CHANGE))
         op_getattr(req, g->ino, NULL);
 }
 
@@ -179,13 +182,13 @@ void gate_getattr(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 
 void gate_readlink(fuse_req_t req, fuse_ino_t ino)
 {
-    if (!refuses(req, ino, NULL, true))
+    if (!refuses(req, ino, NULL, true, READS))
         op_readlink(req, ino);
 }
 
 static void open_if_known(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 {
-    if (!refuses(req, ino, NULL, true))
+    if (!refuses(req, ino, NULL, true, (fi->flags & O_ACCMODE) == O_RDONLY ? READS : CHANGES))
         op_open(req, ino, fi);
 }
 
@@ -197,7 +200,7 @@ void gate_open(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 
 void gate_read(fuse_req_t req, fuse_ino_t ino, size_t size, off_t off, struct fuse_file_info *fi)
 {
-    if (!refuses(req, ino, NULL, true))
+    if (!refuses(req, ino, NULL, true, READS))
         op_read(req, ino, size, off, fi);
 }
 
@@ -205,7 +208,7 @@ void gate_read(fuse_req_t req, fuse_ino_t ino, size_t size, off_t off, struct fu
  * open it to reach `.state` during an outage. */
 static void opendir_if_known(fuse_req_t req, struct gated_request *g)
 {
-    if (!mount_of(req)->config.is_live || g->ino == FUSE_ROOT_ID || !refuses(req, g->ino, ALL_NAMES, true))
+    if (!mount_of(req)->config.is_live || g->ino == FUSE_ROOT_ID || !refuses(req, g->ino, ALL_NAMES, true, READS))
         op_opendir(req, g->ino, &g->fi);
 }
 
@@ -216,24 +219,24 @@ void gate_opendir(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 
 void gate_readdir(fuse_req_t req, fuse_ino_t ino, size_t size, off_t off, struct fuse_file_info *fi)
 {
-    if (!refuses(req, ino, ALL_NAMES, true))
+    if (!refuses(req, ino, ALL_NAMES, true, READS))
         op_readdir(req, ino, size, off, fi);
 }
 
 void gate_readdirplus(fuse_req_t req, fuse_ino_t ino, size_t size, off_t off, struct fuse_file_info *fi)
 {
-    if (!refuses(req, ino, ALL_NAMES, true))
+    if (!refuses(req, ino, ALL_NAMES, true, READS))
         op_readdirplus(req, ino, size, off, fi);
 }
 
 void gate_getxattr(fuse_req_t req, fuse_ino_t ino, const char *name, size_t size)
 {
-    if (is_virtual(req, ino) || !refuses(req, ino, NULL, true))
+    if (is_virtual(req, ino) || !refuses(req, ino, NULL, true, READS))
         op_getxattr(req, ino, name, size);
 }
 
 void gate_statfs(fuse_req_t req, fuse_ino_t ino)
 {
-    if (!refuses(req, ino, ALL_NAMES, false))
+    if (!refuses(req, ino, ALL_NAMES, false, READS))
         op_statfs(req, ino);
 }

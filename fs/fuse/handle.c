@@ -94,7 +94,6 @@ struct handle *handle_unref(struct handle *h)
     inode_unref(h->inode);
     bytes_unref(h->value);
     staging_free(h->staging);
-    g_free(h->restored);
     g_clear_pointer(&h->checked_keys, g_hash_table_unref);
     pthread_mutex_destroy(&h->lock);
     g_free(h);

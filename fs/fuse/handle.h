@@ -53,18 +53,14 @@ struct handle {
     pid_t written_by;         /* `.state`: the thread that wrote what is staged */
     pid_t flushed_by;         /* taken at a close: who closed the untouched handle last */
     struct requester writer;  /* who has written last, or else opened it for writing */
-    char *restored;           /* restoration_summary(), for the reasons of repeated writes too; may be NULL */
-    int64_t dry_run_began_ms; /* A write that follows successful dry runs has begun with the first of them. */
     bool awaits_last_close;   /* a close has left the last line unapplied, because more of it could come */
 
     /* ---- learned early, because a close cannot ask /proc (writer.h) ---- */
-    pid_t process;      /* caller_process_id() of the opener; 0 for a reader */
-    uid_t user;         /* of the opener */
-    bool in_saved_tree; /* as in struct request */
-    bool was_flushed;
-    atomic_bool is_redirection; /* as in struct operation */
-    bool is_of_vim;             /* only with policy.holds_writes */
-    atomic_bool can_ask;        /* writer_can_be_asked() of `writer` */
+    pid_t process;       /* caller_process_id() of the opener; 0 for a reader */
+    uid_t user;          /* of the opener */
+    bool in_saved_tree;  /* as in struct request */
+    bool is_of_vim;      /* only with policy.holds_writes */
+    atomic_bool can_ask; /* writer_can_be_asked() of `writer` */
 };
 
 struct handle_table;

@@ -14,7 +14,7 @@ libfusefs = static_library('fusefs', files(
     'outage.c', 'pending.c', 'question.c', 'refresher.c', 'refusal.c', 'reply.c', 'snapshot.c', 'stamps.c',
     'unlisted.c', 'virtual.c', 'virtual_entry.c', 'virtual_lines.c', 'virtual_names.c', 'virtual_write.c', 'waits.c',
     'write.c', 'write_at_close.c', 'write_batch.c', 'write_checked.c', 'write_empty.c', 'write_lines.c',
-    'write_value.c', 'callers/callers.c', 'callers/edits.c', 'callers/proc_files.c', 'callers/restoration.c',
+    'write_value.c', 'callers/callers.c', 'callers/edits.c', 'callers/proc_files.c',
     'callers/temporary.c', 'callers/writer.c', 'terminal/notices.c', 'terminal/progress.c', 'terminal/prompts.c',
     'terminal/tty.c', 'terminal/tty_output.c'),
     include_directories: root, dependencies: [callers_dep, staging_dep, store_dep, fuse])

@@ -316,13 +316,6 @@ bool mount_is_possible(const char *mountpoint)
     return pid > 0 && waitpid(pid, &status, 0) == pid && status == 0;
 }
 
-bool mount_has_kept_removed_file(struct mount *m)
-{
-    unsigned kept = history_count_kept(callers_lock(m));
-    callers_unlock(m, NULL);
-    return kept > 0;
-}
-
 /* ---- serving ---- */
 
 static void on_wake(int signal)

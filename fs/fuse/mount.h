@@ -40,8 +40,6 @@ int mount_open(const struct mount_config *config, struct mount **ret, char **ret
 int mount_open_local(const struct mount_config *config, struct mount **ret, int *ret_socket, char **ret_why);
 /* Can this process mount there? It tries, in a child that prints nothing. Before there are threads. */
 bool mount_is_possible(const char *mountpoint);
-/* Returns whether a program was told that it had removed a restored file, and has not created that file again. */
-bool mount_has_kept_removed_file(struct mount *m);
 /* Serves until unmounted or mount_stop(). Starts the notify thread. 0 for a clean end. */
 int mount_serve(struct mount *m);
 /* Ends mount_serve(): refuses new work, answers what is pending. Any thread (not a signal handler). */

@@ -1,6 +1,7 @@
 /* Operations on attributes, and what sets them: chmod, truncate, touch; links; statfs. */
 #include <errno.h>
 #include <sys/statvfs.h>
+#include "fs/fuse/copy.h"
 #include "fs/fuse/edit.h"
 #include "fs/fuse/name.h"
 #include "fs/fuse/refusal.h"
@@ -186,6 +187,8 @@ void op_setattr(fuse_req_t req, fuse_ino_t ino, struct stat *attr, int to_set, s
         touch(req, i);
     else { /* owner, mode and times are the tree's: accepted, and without effect */
         say_kept(req, i, attr, to_set);
+        if (i->type != INODE_VIRTUAL && (to_set & FUSE_SET_ATTR_MTIME))
+            copy_note_mtime(req, i);
         reply_attr(req, i);
     }
     inode_unref(i);

@@ -2,10 +2,8 @@
 #include <errno.h>
 #include "fs/fuse/callers/callers.h"
 #include "fs/fuse/copy.h"
-#include "fs/fuse/edit.h"
 #include "fs/fuse/name.h"
 #include "fs/fuse/notify.h"
-#include "fs/fuse/refusal.h"
 #include "fs/fuse/virtual.h"
 #include "fs/tree/path.h"
 
@@ -35,13 +33,7 @@ static void lookup_virtual(fuse_req_t req, fuse_ino_t parent, const char *name)
     inode_unref(dir);
 }
 
-/* The lookup finds nothing, so that the link fails with the error that the kernel chooses. */
-static void link_refused(struct edit *e, int err)
-{
-    edit_reply_err(e, ENOENT);
-}
-
-static void lookup_node(fuse_req_t req, const struct entry *entry, const char *name)
+static void lookup_node(fuse_req_t req, const struct entry *entry)
 {
     struct mount *m = mount_of(req);
     g_autofree char *why = NULL;
@@ -49,15 +41,8 @@ static void lookup_node(fuse_req_t req, const struct entry *entry, const char *n
         why = m->policy->why_still_there(m->policy->ctx, entry->path);
     struct operation op = callers_describe(req, OPERATION_LOOKUP, callers_operand(entry));
     op.copies_tree = entry->exists && copy_makes(req, entry);
-    op.name = name;
     op.why = why;
     enum ruling_type ruling = callers_judge(m, &op).type;
-    if (ruling == RULING_RESTORE) {
-        struct edit *e = edit_new(req, REQ_CREATE, entry->path, link_refused);
-        e->call = CALL_NAME_CHANGE;
-        edit_submit_refusal(e, EPERM, NO_HARD_LINKS);
-        return;
-    }
     struct inode *i = NULL;
     if (ruling == RULING_PRETEND_FILE || ruling == RULING_PRETEND_DIRECTORY)
         i = entry_made(m, entry->path, entry->path, ruling == RULING_PRETEND_FILE ? MADE_FILE : MADE_DIRECTORY);
@@ -110,7 +95,7 @@ void op_lookup(fuse_req_t req, fuse_ino_t parent, const char *name)
         inode_lookup_again(m->inodes, entry.temp);
         reply_inode(req, entry.temp, 0);
     } else {
-        lookup_node(req, &entry, name);
+        lookup_node(req, &entry);
     }
     entry_clear(&entry);
 }

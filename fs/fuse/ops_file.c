@@ -114,24 +114,6 @@ static bool is_dead(struct mount *m, struct inode *i)
     return !alive;
 }
 
-/* After ESTALE, the kernel looks the name up again, and then creates the file. */
-static void removed_before_open(struct edit *e, int err)
-{
-    edit_reply_err(e, err != 0 ? err : ESTALE);
-}
-
-static void open_to_write(fuse_req_t req, struct inode *i, int flags)
-{
-    g_autofree char *path = inode_path(mount_of(req)->inodes, i);
-    struct operation op = callers_describe(req, OPERATION_OPEN, (struct operand){.path = path, .exists = true});
-    op.flags = flags;
-    const struct ruling ruling = callers_judge(mount_of(req), &op);
-    if (ruling.type == RULING_REMOVE_FIRST)
-        edit_submit(edit_new_removal(req, path, inode_is_data(i), removed_before_open));
-    else
-        open_node(req, i, ruling.flags, false, false);
-}
-
 /* After ESTALE, the kernel looks the name up again, but only once. With several writers, a request such as a plan can
  * be done between the lookup and the open both times. So it can still be replaced, which creates the next request. */
 void op_open(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
@@ -144,8 +126,6 @@ void op_open(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
         virtual_open(req, i, fi->flags);
     else if (i->type == INODE_TEMP)
         open_temp(req, i, fi->flags, false);
-    else if ((fi->flags & O_ACCMODE) != O_RDONLY)
-        open_to_write(req, i, fi->flags);
     else
         open_node(req, i, fi->flags, false, false);
     inode_unref(i);
@@ -237,15 +217,13 @@ static void create(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t m
     struct operation op = callers_describe(req, OPERATION_CREATE, callers_operand(entry));
     op.flags = flags;
     op.mode = mode;
-    op.copies_tree = (flags & O_EXCL) && copy_makes(req, entry);
+    op.copies_tree = copy_makes(req, entry);
     const struct ruling ruling = edit_judge(req, &op);
     if (ruling.type == RULING_REFUSE)
         return;
     flags = ruling.flags;
     entry->copy = ruling.is_copy;
-    if (ruling.type == RULING_REMOVE_FIRST) {
-        edit_submit(edit_new_removal(req, entry->path, entry->type == ENTRY_DATA, removed_before_open));
-    } else if (entry->exists && (flags & O_EXCL)) {
+    if (entry->exists && (flags & O_EXCL)) {
         refuse_plainly(req, EEXIST, entry->path);
     } else if (entry->type == ENTRY_VIRTUAL) {
         refuse_in_state(req, EPERM, REQ_CREATE, entry->path);
@@ -389,29 +367,11 @@ static void work_for_writer(const struct handle *h, bool has_left)
     requester_current()->is_closing = !has_left;
 }
 
-static void note_close(struct mount *m, struct handle *h)
-{
-    h->was_flushed = true;
-    struct znode *n = inode_node(m->inodes, h->inode);
-    if (!n)
-        return;
-    g_autofree char *path = znode_path(n);
-    struct operation op = callers_describe_handle(m, h, OPERATION_CLOSE, path);
-    op.file.type = inode_is_data(h->inode) ? OPERAND_DATA : OPERAND_ZNODE;
-    mirror_rdlock(m->mirror);
-    op.file.ino = znode_ino(n) + inode_is_data(h->inode);
-    mirror_unlock(m->mirror);
-    callers_judge(m, &op);
-    znode_unref(n);
-}
-
 void op_flush(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 {
     struct handle *h = handle_get(mount_of(req)->handles, fi->fh);
     work_for_writer(h, /* has_left= */ false);
     bool is_used = h && !writer_uses_other_handle(h);
-    if (h && writes_node(h))
-        note_close(mount_of(req), h);
     if (is_used && h->inode->type == INODE_VIRTUAL)
         virtual_flush(req, h);
     else if (is_used && writes_node(h))

@@ -20,15 +20,6 @@ static struct ruling judge(fuse_req_t req, enum operation_type type, const struc
 
 /* ---- making ---- */
 
-/* A poll brings a topic's removed config back as an empty file, so this can be a failed replacement too. */
-static void refuse_existing(fuse_req_t req, const struct entry *entry)
-{
-    if (entry->directory)
-        refuse_plainly(req, EEXIST, entry->path);
-    else
-        edit_refuse_name(req, entry->path, EEXIST, entry->path, refusal_words(EEXIST));
-}
-
 static void reply_directory(fuse_req_t req, const char *path, const char *asked)
 {
     struct inode *i = entry_made(mount_of(req), path, asked, MADE_DIRECTORY);
@@ -55,12 +46,11 @@ void op_mkdir(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode)
     if (entry.exists && copy && entry.directory) {
         reply_directory(req, entry.path, entry.path);
     } else if (entry.exists) {
-        refuse_existing(req, &entry);
+        refuse_plainly(req, EEXIST, entry.path);
     } else if (entry.type == ENTRY_VIRTUAL) {
         virtual_mkdir(req, entry.path);
     } else if (entry.type == ENTRY_DATA) {
-        edit_refuse_name(req, entry.path, EINVAL, entry.path,
-                "the name .data is reserved for the file that holds a directory's own value");
+        refuse(req, EINVAL, entry.path, "the name .data is reserved for the file that holds a directory's own value");
     } else if (judge(req, OPERATION_MKDIR, &entry, mode).type != RULING_REFUSE) {
         copy_warn_if_unseen(req, &entry, mode);
         struct edit *e = edit_new(req, REQ_MKDIR, entry.path, directory_made);
@@ -86,11 +76,7 @@ static void file_made(struct edit *e, int err)
 static void refuse_file_type(fuse_req_t req, fuse_ino_t parent, const char *name, const char *why)
 {
     g_autofree char *path = refusal_path(mount_of(req), parent, name);
-    struct entry entry = {0};
-    const char *why_invalid;
-    bool is_valid = entry_find(mount_of(req), parent, name, &entry, &why_invalid) == 0;
-    edit_refuse_name(req, is_valid ? entry.path : path, EPERM, path, why);
-    entry_clear(&entry);
+    refuse(req, EPERM, path, "%s", why);
 }
 
 void op_mknod(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, dev_t device)
@@ -103,10 +89,9 @@ void op_mknod(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, 
     if (!entry_find_or_refuse(req, parent, name, &entry))
         return;
     if (entry.exists) {
-        refuse_existing(req, &entry);
+        refuse_plainly(req, EEXIST, entry.path);
     } else if (entry.type != ENTRY_NODE) {
-        edit_refuse_name(req, entry.path, EPERM, entry.path,
-                "mknod cannot create .data or a file in .state: write the value with >");
+        refuse(req, EPERM, entry.path, "mknod cannot create .data or a file in .state: write the value with >");
     } else if (judge(req, OPERATION_MKNOD, &entry, mode).type != RULING_REFUSE) {
         struct edit *e = edit_new(req, REQ_CREATE, entry.path, file_made);
         e->value = bytes_new("", 0);
@@ -123,7 +108,7 @@ void op_symlink(fuse_req_t req, const char *target, fuse_ino_t parent, const cha
 
 void op_link(fuse_req_t req, fuse_ino_t ino, fuse_ino_t parent, const char *name)
 {
-    refuse_file_type(req, parent, name, NO_HARD_LINKS);
+    refuse_file_type(req, parent, name, "hard links are not supported: copy the value with cp");
 }
 
 /* ---- removing ---- */
@@ -137,10 +122,11 @@ static void remove_file(fuse_req_t req, const struct entry *entry)
         fuse_reply_err(req, 0);
         return;
     }
-    struct edit *e = edit_new_removal(req, entry->path, entry->type == ENTRY_DATA, edit_reply_err);
+    /* Without `.data`, the data is null. */
+    struct edit *e = edit_new(req, entry->type == ENTRY_DATA ? REQ_SET : REQ_UNLINK, entry->path, edit_reply_err);
     e->request.recursion = ruling.recursion;
     e->call = CALL_NAME_CHANGE;
-    e->may_be_skipped = ruling.type == RULING_PRETEND_IF_REFUSED;
+    e->request.begins_replacement = ruling.begins_replacement;
     edit_submit(e);
 }
 
@@ -270,8 +256,7 @@ static void rename_file(fuse_req_t req, const struct entry *from, const struct e
     if (ruling == RULING_PRETEND_BACKUP) {
         rename_to_backup(req, from, to, new_parent, new_name);
     } else if (from->type == ENTRY_DATA || (from->type == ENTRY_NODE && to->type == ENTRY_DATA)) {
-        edit_refuse_name(req, to->path, EPERM, from->path,
-                "a directory's .data cannot be renamed or replaced with mv: copy it with cp");
+        refuse(req, EPERM, from->path, "a directory's .data cannot be renamed or replaced with mv: copy it with cp");
     } else if (!temporary_rename(req, from, to, new_parent, new_name, replace)) {
         struct edit *e = from->type == ENTRY_TEMP ? rename_temp(req, from, to) : rename_node(req, from, to);
         e->request.replace = replace;
@@ -285,14 +270,13 @@ static void rename_found(fuse_req_t req, const struct entry *from, const struct 
 {
     if (from->type == ENTRY_VIRTUAL) {
         g_autofree char *why = refusal_words_in_state(mount_of(req), EPERM, REQ_RENAME, from->path);
-        edit_refuse_name(req, to->path, EPERM, from->path, why);
+        refuse(req, EPERM, from->path, "%s", why);
     } else if (to->type == ENTRY_VIRTUAL) {
         refuse_in_state(req, EPERM, REQ_RENAME, to->path);
     } else if (!from->exists) {
         refuse_plainly(req, ENOENT, from->path);
     } else if (from->directory) {
-        edit_refuse_name(
-                req, to->path, EPERM, from->path, "a directory cannot be renamed: ZooKeeper has no such operation");
+        refuse(req, EPERM, from->path, "a directory cannot be renamed: ZooKeeper has no such operation");
     } else if (to->exists && !replace) {
         refuse_plainly(req, EEXIST, to->path);
     } else if (to->directory) {

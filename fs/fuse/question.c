@@ -1,7 +1,7 @@
 /* Questions to the policy about `.state`: pending until they are answered, by whatever thread. */
 #include <errno.h>
 #include <string.h>
-#include "fs/fuse/caller.h"
+#include "fs/fuse/callers/callers.h"
 #include "fs/fuse/callers/callers.h"
 #include "fs/fuse/pending.h"
 #include "fs/fuse/refusal.h"
@@ -69,8 +69,7 @@ static void reply_content(fuse_req_t req, const struct pending_question *q, cons
 
 static void reply_lookup(fuse_req_t req, const struct pending_question *q, const struct state_answer *a)
 {
-    if (a->doubt &&
-            caller_syscall(req, NULL) == SYSCALL_CREATE_EXCLUSIVE) /* the kernel is about to say "File exists" */
+    if (a->doubt && callers_makes_directories(req)) /* the kernel is about to say "File exists" */
         journal_error(q->mount->errors, EEXIST, q->path,
                 "nothing was created, because it is unknown whether the name exists: %s", a->doubt);
     if (q->inode) {

@@ -1,8 +1,7 @@
 #pragma once
 /*
  * A refused change gets a line in `.state/errors` that names its path and its cause. An edit gets one when it concludes
- * (edit.c), and an operation that answers by itself uses one of these functions. A refusal that can follow the removal
- * of the same name must be an edit, so that the file is restored (edit_refuse_name()).
+ * (edit.c), and an operation that answers by itself uses one of these functions.
  *
  * A bare fuse_reply_err() is for the rest: a lookup or a read, an ESTALE that makes the kernel look again, a probe that
  * tools make routinely, and the failure of an open file that has its line already or gets it at the last close.
@@ -11,7 +10,6 @@
 
 #define TOO_LARGE "a znode holds at most 1000000 bytes"
 #define OLD_VALUE_STAYS "an empty value changes nothing: the old value stays"
-#define NO_HARD_LINKS "hard links are not supported: copy the value with cp"
 
 /* The cause of an error that nobody has explained. */
 const char *refusal_words(int err);

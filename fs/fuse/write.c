@@ -193,9 +193,10 @@ static void refuse_incomplete(fuse_req_t req, struct handle *h, enum answer answ
 static bool replaces_removed_file(struct mount *m, const struct handle *h)
 {
     g_autofree char *path = inode_path(m->inodes, h->inode);
-    struct operation op = callers_describe_handle(m, h, OPERATION_CLOSE, path);
-    enum removal_state removal = callers_removal(m, &op);
-    return removal == REMOVAL_DONE || removal == REMOVAL_REOPENED;
+    struct operation op = callers_describe_handle(m, h, OPERATION_WRITE, path);
+    bool replaces = rules_replaces_removed_file(callers_lock(m), &op);
+    callers_unlock(m, &op);
+    return replaces;
 }
 
 /* A program that has removed the old file must learn at its close that the new one is no value: mv would otherwise

@@ -109,7 +109,6 @@ void value_made(struct edit *e)
     pthread_mutex_lock(&h->lock);
     h->value = bytes_unref(h->value);
     pthread_mutex_unlock(&h->lock);
-    g_clear_pointer(&h->restored, g_free);
     temporary_written(m, e->result_path, e->type != REQ_SET && !inode_has_node(m->inodes, h->inode));
     if (h->inode->type != INODE_STAGED)
         return;

@@ -22,7 +22,7 @@ bool is_taken_at_close(struct mount *m, const struct handle *h);
 
 /* A write or a truncation is refused, and nothing of it is staged. Without it, what came before may be no value. */
 void value_refused(struct mount *m, struct handle *h);
-/* Answers with a refusal, after undoing the removals that belong to this write (restoration.h). `why` may be NULL. */
+/* Answers with a refusal, which the history of the caller gets too. `why` may be NULL. */
 void value_refuse(fuse_req_t req, struct handle *h, enum answer answer, int err, const char *why);
 /* Does both where there is no room for it (`rc` is staging.h's). */
 void value_refuse_size(fuse_req_t req, struct handle *h, int rc);

@@ -99,7 +99,6 @@ void plan_clear(struct plan *plan)
     g_free(plan->hint);
     completions_run(&plan->completions, TXN_NOT_COMMITTED);
     txn_free(plan->txn);
-    bytes_unref(plan->fresh_value);
     if (plan->prompt)
         plan->prompt->free(plan->prompt);
     *plan = (struct plan){0};

@@ -47,7 +47,7 @@ enum path_flag {
     /* The cluster's work never removes it, except together with a directory above it. So the kernel may cache the name
      * although changes wait for their work. */
     PATH_STABLE = 1 << 13,
-    PATH_RESTORED = 1 << 14, /* Its removal is undone if it began a replacement that fails (fs/fuse/callers/). */
+    PATH_SETTINGS = 1 << 14, /* It is a config, quota or ACL file, whose removal a replacement must not begin with. */
     PATH_CANCELS = 1 << 15,  /* Its removal cancels running moves, which a replacement must not do. */
 
     /* ---- in `.state` ---- */
@@ -93,9 +93,6 @@ enum request_context {
     CONTEXT_STATE, /* Its path is in `.state`, and is not a znode of that name. */
     CONTEXT_COPY,  /* A program copies a tree, and does not mean to change what the cluster keeps (fs/fuse/copy.h). */
     CONTEXT_TEMPORARY, /* It removes a temporary file, which no guard protects (fs/fuse/callers/temporary.h). */
-    /* It gives a removed file its old value back, unless the file has been written since. Without a value, it discards
-     * the file's held removal (fs/fuse/callers/restoration.h). */
-    CONTEXT_RESTORATION,
 };
 
 /* A file of `.state` can take only its own lines from a text that is meant for several files. */
@@ -130,14 +127,13 @@ struct request {
     bool is_named;               /* REQ_MKDIR with CONTEXT_COPY: the caller's command line names the directory */
     size_t stem;                 /* if the name looks like a temporary file of another, the length of that one's path */
     bool can_ask;                /* its caller waits in the foreground of a terminal, so the plan may be PLAN_ASK */
-    bool is_provisional;         /* after REFUSAL_HELD it is planned again, so the policy must not keep it */
     const struct prompt *agreed; /* of its last plan, if the answer was yes */
     bool interrupted;            /* after the first step: its caller has been told to end */
     mode_t mode;                 /* REQ_MKDIR: as asked for, before the umask */
     uid_t user;                  /* who asks */
     bool by_owner;               /* that is the mount's owner, or root */
     unsigned recursion;          /* of a removal: how many levels above `path` it began (policy.asks_recursion) */
-    uint64_t topic;              /* CONTEXT_RESTORATION: policy.topic_of at the time of the removal */
+    bool begins_replacement;     /* of a removal: its program is known to write a new file next */
     unsigned step;               /* how many plans with `more` have succeeded for it */
     struct work_report *report;  /* learns whether the cluster drops the work; may be NULL (work_report.h) */
     int64_t arrived_ms;          /* CLOCK_MONOTONIC: when it began to wait for its plan */
@@ -187,7 +183,6 @@ struct plan {
     void (*command)(void *ctx, const char *path, gen_t gen, void (*answer)(void *arg, int err), void *arg);
     void *command_ctx;
     struct prompt *prompt;          /* PLAN_ASK; owned by the plan */
-    struct bytes *fresh_value;      /* the old value, if the policy has read it again; owned by the plan */
     bool keeps_all_warnings;        /* plan_warn() leaves none out, however many there are */
     struct completion *completions; /* plan_on_end(); owned by the plan */
     struct record *record;          /* the policy's own: what it keeps of the change, until a completion frees it */
@@ -199,12 +194,12 @@ struct plan {
 
 struct policy {
     void *ctx;
-    bool guard; /* accidents of shell tools are refused */
+    bool guard;        /* accidents of shell tools are refused */
+    bool guards_moves; /* Replacing a file with PATH_CANCELS is refused. That can be so without `guard`. */
     /* plan() may hold a request, which must then be the whole write: the finished lines of one write(2) are one
      * REQ_APPEND, and the output of patch(1) is a private file until its rename. */
     bool holds_writes;
-    bool refuses_cleanup; /* The removal of a file that has just been restored fails. Otherwise it is only ignored. */
-    bool asks_recursion;  /* plan() refuses removals, with advice that depends on what the user asked to remove */
+    bool asks_recursion; /* plan() refuses removals, with advice that depends on what the user asked to remove */
 
     /* With `guard`: permanent nodes that are listed first in their directories, to stop `rm -r`. Ends with NULL. */
     const char *const *sentinels;
@@ -217,8 +212,8 @@ struct policy {
     /* Returns a number that is never used again for the topic whose config or delete marker this is. Returns 0 for any
      * other path, and if there is no such topic. Any thread. The function may be NULL. */
     uint64_t (*topic_of)(struct mirror *mirror, const char *path);
-    /* Returns the value of a file with PATH_RESTORED as text for a log, to be freed. Any thread. */
-    char *(*without_secrets)(void *ctx, const char *path, const struct bytes *value);
+    /* Does this file with PATH_SETTINGS have a key or an entry? */
+    bool (*has_settings)(struct mirror *mirror, const char *path);
 
     /* ---- changes ---- */
     /* Can the data of `path` be written at all (`creates`: as a new node)? Asked before the first bytes of a value are

@@ -407,20 +407,3 @@ creates_with_one_answer() {
     sees $'\n0 brokers/topics/[*]\ninner 0>'
     is "$(replicas_on_disk orders)" ''
 }
-
-@test "a no to the new value takes back the yes to its removal, however long the question was open" {
-    echo flush.ms=1 >>"$M/config/topics/orders"
-    echo '{"version":1,"config":{"flush.ms":"2"}}' >new
-    settle
-    open_terminal
-    interact
-    enter 'mv $W/new config/topics/orders'
-    asked 1
-    enter y
-    asked 2
-    is "$(config orders)" ''
-    sleep 5.1 # A removal is remembered for five seconds.
-    enter n
-    sees $'its old value was restored*the answer was no*\ninner 1>'
-    is "$(config orders)" flush.ms=1
-}

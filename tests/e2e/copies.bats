@@ -113,22 +113,42 @@ P
     refused "$EEXIST" mkdir "$(T t)/partitions"
     refused "$EEXIST" mkdir "$(T t)/partitions/0"
     refused "" bash -c 'set -C; echo x >"$0"' "$(T t)/partitions/0/state"
-    python3 - "$(T u)" <<'P'
-import os, sys, time
-topic = sys.argv[1]
-os.mkdir(topic)
-with open(topic + "/.data", "w") as f:
-    f.write('{"version":1,"partitions":{"0":[1]}}')
-with open(topic + "/../../../.state/settled") as f:
-    f.read()
-os.stat(topic + "/partitions/0/state")  # is there at the first look
-os.mkdir(topic + "/partitions")
-try:
-    os.mkdir(topic + "/partitions")
-    sys.exit("made twice")
-except FileExistsError:
-    pass
+    # Neither a copied assignment nor an earlier copy of a tree makes a program a copier.
+    python3 - "$(T '')" <<'P'
+import os, pathlib, shutil, sys
+os.chdir(sys.argv[1])
+shutil.copytree("t", "whole")
+shutil.copytree("t", "bare", ignore=shutil.ignore_patterns("partitions"))
+os.mkdir("written")
+pathlib.Path("written/.data").write_text('{"version":1,"partitions":{"0":[1]}}')
+os.mkdir("copied")
+shutil.copy("t/.data", "copied/.data")
+for topic in "whole", "bare", "written", "copied":
+    os.stat(topic + "/partitions/0/state")
+    try:
+        os.mkdir(topic + "/partitions")
+        sys.exit(topic + ": made twice")
+    except FileExistsError:
+        pass
 P
+}
+
+# bats test_tags=kernel
+@test "tar stops no broker, and nothing reads a caller's system call or memory" {
+    needs_ptrace
+    stop_kafkafs
+    KAFKAFS_WRAPPER=(strace -D -f -qq -o "$W/calls" -e 'trace=/^open,process_vm_readv' -E ASAN_OPTIONS=detect_leaks=0)
+    start_kafkafs
+    topic t '{"0":[1,2]}'
+    state=$(cluster_state)
+    tar -C "$M" --exclude=.state -cf "$W/saved.tar" .
+    tar -C "$M" -xf "$W/saved.tar"
+    mkdir "$W/none"
+    rsync -r --delete "$W/none/" "$M/brokers/ids"
+    reason 'WARN /brokers/ids/1: not removed'
+    is "$(cluster_state)" "$state"
+    grep -q '/comm"' "$W/calls"
+    run ! grep -E '/(syscall|mem)"|process_vm_readv' "$W/calls"
 }
 
 # back HOW: the saved tree over what is there now.

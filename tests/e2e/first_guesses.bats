@@ -109,7 +109,6 @@ try_all() {
 }
 
 @test "mkdir of a group says so if its existence is unknown" {
-    needs_to_trace_others
     on_kafka write
     rm "$H"/brokers/ids/*
     M=$H settle

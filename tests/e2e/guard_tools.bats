@@ -186,7 +186,7 @@ old_backup() {
     echo segment.ms=700000 >>"$F"
     run ! tar xf backup.tar -C mnt
     settle
-    grep 800000 "$F"
+    grep 700000 "$F"
     is "$(replicas_on_disk dir) $(replicas_on_disk file)" "1/dir-0 1/file-0"
 
     python3 -c 'import os; os.mkdir("mnt/admin/delete_topics/dir", 0o755)'

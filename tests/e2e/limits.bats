@@ -92,27 +92,6 @@ full_store() {
 }
 
 # bats test_tags=slow
-@test "no room for the store: a file that is replaced has its old value or its new one" {
-    needs_root 'mount a disk'
-    full_store 3
-    # Each removal frees a few pages, which other znodes take before the write.
-    python3 - "$M" <<'END'
-import contextlib, itertools, os, pathlib, sys
-os.chdir(sys.argv[1])
-file, names = pathlib.Path('config/clients/c'), itertools.count()
-for _ in range(10):
-    file.unlink()
-    with contextlib.suppress(OSError):
-        while True:
-            pathlib.Path(f'app/more{next(names)}').write_text(' ' * 1000)
-    with contextlib.suppress(OSError):
-        file.write_text('producer_byte_rate=5001\n')
-    assert '500' in file.read_text()
-END
-    reason 'old value was restored; the write failed: the store has no space left'
-}
-
-# bats test_tags=slow
 @test "no room for the store: topics can be deleted, whichever way, also after a remount" {
     needs_root 'mount a disk'
     full_store 3 a b c d e

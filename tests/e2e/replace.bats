@@ -1,4 +1,4 @@
-# A replacement that fails changes nothing. replace_calls.bats has the cases that need no particular program.
+# Each way to replace a config, quota or ACL file. A removed file is never written back.
 # shellcheck disable=SC2086 # The names of the files have no spaces.
 load ../lib/mount
 load ../lib/proxy
@@ -6,22 +6,16 @@ load ../lib/held
 load ../lib/replacements
 
 REPLACE=$BATS_TEST_DIRNAME/../lib/replace
+EMPTY='{"version":1,"config":{}}'
 PROTECTED='{"version":1,"config":{"flush.ms":"1","retention.ms":"-1"}}'
-
-# patch_of FILE TEXT...: a patch that gives each file its text, or deletes it if that is empty.
-patch_of() {
-    while [ $# -gt 0 ]; do
-        local from=a/$1 to=${2:+b/$1}
-        [ -e "$1" ] || from=/dev/null
-        printf %s "${2:+$2$'\n'}" | diff -Nu --label "$from" --label "${to:-/dev/null}" "$1" - || true
-        shift 2
-    done >"$W/patch"
-}
 
 # ---- each tool ----
 
-# table TOOL...: a valid, an invalid and, with -o confirm, a held value.
-table() {
+REMOVERS=(mv install tar unzip git-{apply,checkout} busybox-{mv,tar})
+OVERWRITERS=(cp rsync patch sed vim nvim nano busybox-cp python-{move,replace})
+
+# overwrites TOOL...: a valid, an invalid and, with -o confirm, a held value.
+overwrites() {
     for tool; do
         echo "$tool"
         run ! "$REPLACE" "$tool" $T "$BAD"
@@ -40,254 +34,155 @@ table() {
     done
     is "$(ls -A "$H/config/topics")" $'a\nt\nz'
 }
-whole_table() {
-    read -ra tools < <("$REPLACE")
-    table "${tools[@]}"
+# keeps FILE TOOL...: each tool is refused, and the file stays as it is.
+keeps() {
+    local old
+    old=$(<"$1")
+    for tool in "${@:2}"; do
+        echo "$tool"
+        begin_command
+        run ! "$REPLACE" "$tool" "$1" "${old/\}/ \}}"
+        reason 'EPERM .*in order to replace .* cp, or use kafkafs --apply'
+        has "$1" "$old"
+    done
 }
 
 # bats test_tags=slow
-@test "each tool leaves the old value or the new one on a hosted cluster" {
+@test "each tool that overwrites leaves the old value or the new one on a hosted cluster" {
     hosted noguard
-    whole_table
+    overwrites "${OVERWRITERS[@]}"
 }
 
 # bats test_tags=slow
-@test "each tool leaves the old value or the new one on a hosted cluster with -o confirm" {
+@test "the same holds with -o confirm" {
     hosted confirm
-    whole_table
+    overwrites "${OVERWRITERS[@]}"
 }
 
 # bats test_tags=slow
-@test "each tool leaves the old value or the new one on kafka://" {
+@test "the same holds on kafka://" {
     live confirm
-    whole_table
+    overwrites "${OVERWRITERS[@]}"
 }
 
 # bats test_tags=kernel
-@test "mv restores the file, says so, and the brokers have the old value" {
+@test "vim saves a file, and a guard refuses tar" {
+    hosted guard
+    overwrites vim
+    keeps $T tar
+}
+
+# ---- tools that remove the file first ----
+
+@test "a guard refuses each tool that removes a config first, and nothing is held" {
     hosted confirm
-    table mv
-    run ! "$REPLACE" busybox-mv $T "$BAD" # It repeats its write.
-    reason 'old value was restored; the write failed: Invalid value soon'
-    settle
-    grep -x flush.ms=1 .state/brokers/1/$T
-    run ! grep discarded .state/errors
+    keeps $T "${REMOVERS[@]}"
+    holds
 }
 
-@test "each kind of bad value restores the file, and mv keeps its source" {
-    hosted noguard
-    for text in '' '{"version":1,"config":{' '{"version":1,]' $'flush.ms=soon\n' flush.ms "{$(printf '%2000000s' '')"; do
-        put "$W/new" "$text"
-        run mv "$W/new" $T
-        has $T "$OLD"
-        reason restored
-        # Rust's mv ignores an error at close.
-        has_rust_coreutils || [[ $status != 0 && -e $W/new ]]
-    done
-    run -137 one_process 'os.remove(T); os.write(os.open(T, os.O_WRONLY | os.O_CREAT), b"flush.ms=5"); os.kill(os.getpid(), 9)'
-    settle
-    has $T "$OLD"
-}
-
-@test "quotas, broker configs and ACLs come back too" {
-    live write,noguard
+@test "it protects quotas, broker configs and ACLs too, also on kafka://" {
+    live write
     mkdir -p "$H/config/users/"{u,v/clients}
     while read -r file old; do
         given "$file" "$old"
-        run ! "$REPLACE" install "$file" '{"version":1,"config":7}'
-        has "$file" "$old"
+        keeps "$file" install git-apply
     done <<END
 config/users/u/.data {"version":1,"config":{"producer_byte_rate":"5000"}}
 config/users/v/clients/c {"version":1,"config":{"producer_byte_rate":"5000"}}
 config/brokers/<default> {"version":1,"config":{"log.cleaner.threads":"2"}}
 kafka-acl/Topic/t $(acls 'User:x Deny')
 END
+    is "$(ls "$H/kafka-acl/Topic")" t
 }
 
-@test "a stored value that is invalid comes back, and can be kept by a replacement" {
-    hosted noguard
-    cd /
-    stop_kafkafs
-    start_kafkafs -o raw
-    put "$M/$T" "$BAD"
-    stop_kafkafs
-    start_kafkafs -o guard,wait=none # The brokers refuse the invalid value.
-    cd "$M"
-    run ! "$REPLACE" mv $T "${BAD/soon/later}"
-    has $T "$BAD"
-    "$REPLACE" mv $T "${BAD/\}/,\"segment.ms\":\"900000\"\}}"
-    grep 900000 $T
-}
-
-# ---- what is restored, and what is not ----
-
-@test "a removal stays if another process fails, or if its own fails on an unrelated file" {
-    hosted noguard
-    rm $T
-    refused "$EINVAL" put_line $T "$BAD"
-    topic a.v2 '{"0":[1]}'
-    settle
-    rm -f $A.v2
-    one_process 'os.remove(A); assert save(Z, BAD) == save(A + ".v2", BAD) == "EINVAL"'
-    is "$(ls config/topics)" z
-    one_process 'os.remove(Z); assert save(Z + ".part", BAD) == "EINVAL"'
-    has $Z "$OLD"
-}
-
-@test "each file that was removed and not written again is back when the error is returned" {
-    hosted noguard
-    one_process '
-import threading
-for file in A, T, Z:
-    thread = threading.Thread(target=os.remove, args=[file])
-    thread.start()
-    thread.join()
-    assert not os.path.exists(file)
-assert save(A, NEW) is None
-assert save(T, BAD) == "EINVAL"
-assert [open(file).read().strip() for file in (Z, T, A)] == [OLD, OLD, NEW]'
-    reason "old value was restored; 1 other file that the program had removed was restored: /$Z; the write"
-}
-
-@test "the reason names each of many restored files, quoted and printable, and keeps its cause" {
-    hosted noguard
-    acl=$(acls 'User:x Allow')
-    for name in "it's, odd" $'a\342\200\256b' $(printf '%0240d ' {1..300}); do
-        echo "$acl" >"kafka-acl/Topic/$name"
-    done
-    begin_command
-    one_process '
-for name in os.listdir("kafka-acl/Topic"): os.remove("kafka-acl/Topic/" + name)
-os.remove(T)
-assert save(T, BAD) == "EINVAL"'
-    reason '302 other files that the program had removed were restored: /kafka-acl/Topic/0'
-    reason "'/kafka-acl/Topic/a\xe2\x80\xaeb', '/kafka-acl/Topic/it'\''s, odd' and those in the warnings above; the write failed: Invalid"
-    is "$(reasons | grep 'were restored' | grep -oE '/kafka-acl/Topic/[0-9]{240}' | sort -u | wc -l)" 300
-}
-
-# bats test_tags=slow
-@test "a removal is final after five seconds" {
-    hosted noguard
-    one_process 'os.remove(A); time.sleep(3); os.remove(Z); time.sleep(2.1); os.remove(T); save(T, BAD)'
-    is "$(ls config/topics)" $'t\nz'
-}
-
-@test "what another client has written since the removal stays" {
+@test "a file without values can be replaced, unless another client has given it some" {
     live write
-    one_process '
-os.remove(A), os.remove(T), os.remove(Z)
-save(f"{H}/{A}", NEW), open(f"{H}/.state/settled").read()
-assert save(T, BAD) == "EINVAL"'
-    reason "had removed was restored: /$Z; 1 removed file could not be restored"
-    grep "/$A: .* not restored: the file has been written since" .state/errors
-    has $A "$NEW"
+    for tool in "${REMOVERS[@]}"; do
+        echo "$tool"
+        given $T "$EMPTY"
+        "$REPLACE" "$tool" $T "$NEW"
+        has $T "$NEW"
+    done
+    given $T "$EMPTY"
+    others_write $T "$OLD"
+    refused "$EPERM" "$REPLACE" install $T "$NEW"
     has $T "$OLD"
 }
 
-@test "kafka:// restores the value that the cluster had, and undo then changes nothing" {
+@test "control: without guards, each tool replaces the file, and a failure leaves it removed" {
+    hosted noguard
+    for tool in "${REMOVERS[@]}"; do
+        echo "$tool"
+        "$REPLACE" "$tool" $T "$NEW"
+        has $T "$NEW"
+        run ! "$REPLACE" "$tool" $T "$BAD"
+        settle
+        [ ! -e $T ]
+        given $T "$OLD"
+    done
+}
+
+@test "any other removal is judged and recorded as one" {
     live write
-    others_write $T "$NEW"
-    run ! "$REPLACE" mv $T "$BAD"
-    has $T "$NEW"
+    git init -q "$W/repo"
+    git --git-dir="$W/repo/.git" add $A
+    git --git-dir="$W/repo/.git" rm -qf $A
+    run ! "$REPLACE" python-remove $T "$BAD"
+    mkdir "$W/none"
+    rsync -r --delete --include=z --exclude='*' "$W/none/" config/topics
+    is "$(cat "$H"/{$A,$T,$Z} | uniq)" "$EMPTY"
     cp .state/undo "$W/undo"
     sh "$W/undo"
-    has $T "$NEW"
+    is "$(cat "$H"/{$A,$T,$Z} | uniq)" "$OLD"
+    given $T "$PROTECTED"
+    refused "$EPERM" "$REPLACE" python-remove $T "$PROTECTED"
+    has $T "$PROTECTED"
 }
 
-@test "--run reports no change after a restoration, unless there was another" {
-    live write
-    run -1 "$KAFKAFS" -o write --run "$C" -- "$REPLACE" mv $T "$BAD"
-    [[ $output == *restored* && $output != *'was changed'* ]]
-    run -1 "$KAFKAFS" -o write --run "$C" -- sh -c "rm $A; \"\$@\"" sh "$REPLACE" mv $T "$BAD"
-    [[ $output == *restored*'the cluster was changed. To undo'* ]]
+@test "mv keeps its source after each kind of bad value" {
+    hosted noguard
+    for text in '' '{"version":1,"config":{' '{"version":1,]' $'flush.ms=soon\n' flush.ms; do
+        given $T "$OLD"
+        put "$W/new" "$text"
+        run mv "$W/new" $T
+        # Rust's mv ignores an error at close.
+        has_rust_coreutils || [[ $status != 0 && -e $W/new ]]
+    done
 }
 
-@test "a poll between the removal and an exclusive creation does no harm" {
+@test "a poll between the removal and an exclusive creation does no harm, but another client's value stays" {
     live write
     one_process '
 os.remove(T), open(".state/settled").read()
 assert save(T, NEW, "xb") is None
-assert save(T, OLD, "xb") == "EEXIST"'
+assert save(T, OLD, "xb") == "EEXIST"
+os.remove(A), save(f"{H}/{A}", NEW), open(f"{H}/.state/settled").read(), open(".state/settled").read()
+assert save(A, OLD, "xb") == "EEXIST"'
     has $T "$NEW"
+    has $A "$NEW"
 }
 
-@test "a restoration that the cluster refuses is reported" {
-    live write proxy
+# ---- the marker of a new topic of the same name ----
+
+touch_twice() {
     one_process '
-os.remove(T)
-save(f"{P}/error.DescribeConfigs", "29")
-assert save(T, "{]") == "EINVAL"'
-    reason "/$T: 1 removed file could not be restored; this file had $OLD"
-    rm "$P/error.DescribeConfigs"
-    cp .state/undo "$W/undo"
-    sh "$W/undo"
-    has $T "$OLD"
+import pathlib
+marker = pathlib.Path("admin/delete_topics/t")
+marker.touch()
+os.makedirs(f"{H}/brokers/topics/t/partitions/0"), open(f"{H}/.state/settled").read()
+marker.touch()'
+    M=$H settle
+    M=$H gone t
 }
 
-# ---- git ----
-
-@test "git updates a file with a protected key, but cannot remove it" {
-    live confirm
-    for tool in git-apply git-checkout; do
-        given $T "$PROTECTED"
-        run ! "$REPLACE" $tool $T "$NEW"
-        has $T "$PROTECTED"
-        "$REPLACE" $tool $T "${PROTECTED/\"1\"/\"2\"}"
-        has $T "${PROTECTED/\"1\"/\"2\"}"
-        given kafka-acl/Topic/t "$(acls 'User:x Allow')"
-        "$REPLACE" $tool kafka-acl/Topic/t "$(acls 'User:x Allow' 'User:y Allow')"
-        grep User:y "$H/kafka-acl/Topic/t"
-    done
-    run ! grep '~' .state/events
-    git init -q "$W/repo"
-    git --git-dir="$W/repo/.git" add $T
-    refused "$EPERM" git --git-dir="$W/repo/.git" rm -f $T
-    refused "$EPERM" "$REPLACE" mv $T "$PROTECTED"
+@test "the marker of a new topic is a real one on a hosted cluster" {
+    hosted noguard
+    touch_twice
 }
 
-@test "a patch that fails leaves no file removed" {
-    hosted guard
-    given $A "$PROTECTED"
-    for first in $A config/clients/new; do
-        patch_of "$first" "$BAD" $T "$NEW" $Z ''
-        run ! git apply "$W/patch"
-        reason '2 other files that the program had removed were restored: /config/topics/'
-        is "$(cat $A $T $Z)" "$(printf '%s\n' "$PROTECTED" "$OLD" "$OLD")"
-    done
-}
-
-@test "a patch that keeps a short retention is not held, and its deletion of a file stays" {
-    live confirm
-    given $T "$RISKY"
-    patch_of $A '' $T "${RISKY/\}/,\"segment.ms\":\"900000\"\}}"
-    git apply "$W/patch"
-    holds
-    is "$(field "$H/$T" '.config | keys') $(field "$H/$A" .config)" 'retention.ms,segment.ms {}'
-}
-
-@test "a patch that is held leaves no removal to confirm" {
-    live confirm=all
-    patch_of $A "$NEW" $T "$NEW"
-    run ! git apply "$W/patch"
-    is_held "$A: flush.ms 1 * -> 2 *"
-    holds "$ID"
-}
-
-@test "a checkout that fails leaves no removal to confirm" {
-    live confirm=all
-    run ! "$REPLACE" git-checkout $T '{]'
-    reason 'was discarded, because its program has failed'
-    holds
-    has $T "$OLD"
-}
-
-@test "a checkout is not taken for git clean because of its arguments" {
-    hosted guard
-    topic clean '{"0":[1]}'
-    settle
-    given config/topics/clean "$PROTECTED"
-    "$REPLACE" git-checkout config/topics/clean "${PROTECTED/\"1\"/\"2\"}"
-    has config/topics/clean "${PROTECTED/\"1\"/\"2\"}"
+@test "the marker of a new topic is a real one on kafka://" {
+    live write
+    touch_twice
 }
 
 # ---- an editor that removes what it cannot save ----

@@ -53,7 +53,17 @@ moves() { settle && field brokers/topics/t/.data '.adding_replicas // {} | keys'
     done
 }
 
-@test "without the guards, a replacement cancels the moves" {
+@test "a hosted cluster refuses them by default too, but tar adds its plan" {
+    moving rw
+    for tool in mv install git-{apply,checkout}; do
+        refused "$EPERM" "$REPLACE" "$tool" "$PLAN" "$(plan 1:3)"
+        is "$(moves)" 0
+    done
+    "$REPLACE" tar "$PLAN" "$(plan 1:3)"
+    is "$(moves)" 0,1
+}
+
+@test "control: with -o noguard, a replacement cancels the moves" {
     moving noguard
     install "$W/plan" "$PLAN"
     is "$(moves)" 1

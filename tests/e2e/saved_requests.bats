@@ -38,7 +38,7 @@ copies() {
 }
 
 # bats test_tags=kernel
-@test "cp, tar and rsync copy a saved tree without its markers and useless requests" {
+@test "cp, tar, rsync and unzip copy a saved tree without its markers and useless requests" {
     local option
     for option in --wait=strict --wait=none; do
         remount_with $option
@@ -47,16 +47,17 @@ copies() {
         # In another order, the copy starts a move, and tar fails if its plan vanishes just before tar removes it.
         copies 'tar -C "$0" --sort=name -c . | tar -x && cat .state/settled'
         copies 'rsync -a "$0/" . && cat .state/settled'
+        copies '(cd "$0" && python3 -m zipfile -c ../saved.zip *) && unzip -qo "$0/../saved.zip" && cat .state/settled'
     done
 }
 
 @test "so do busybox and copytree, for which a marker that is a directory is a request" {
     copies 'busybox cp -r "$0/." .'
-    needs_to_trace_others
     mv "$S/admin/delete_topics/dir" "$W"
-    copies 'python3 -c "import shutil; shutil.copytree(\"$0\", \".\", dirs_exist_ok=True)"'
+    # It cannot set the mode of the requests that are gone.
+    copies 'python3 -c "import shutil; shutil.copytree(\"$0\", \".\", dirs_exist_ok=True, copy_function=shutil.copyfile)"'
     mv "$W/dir" "$S/admin/delete_topics"
-    python3 -c "import shutil; shutil.copytree('$S/admin', 'admin', dirs_exist_ok=True)"
+    refused "$ENOENT" python3 -c "import shutil; shutil.copytree('$S/admin', 'admin', dirs_exist_ok=True)"
     gone dir
 }
 
@@ -99,32 +100,18 @@ copies() {
 }
 
 # bats test_tags=kernel
-@test "only its writer can still set the mode of a request that is gone" {
+@test "only a known writer can still set the mode of a request that is gone" {
     mkdir -m 700 admin/delete_topics/dir
     gone dir
     install -d admin/delete_topics/saved
     gone saved
-    needs_to_trace_others
     plan file 3 >"$W/plan"
     notification file >"$W/notification"
-    for copy in 'install -m 644' 'python3 -c "import shutil, sys; shutil.copy(*sys.argv[1:])"'; do
-        topic t '{"0":[1]}'
-        sh -ec "$copy \$0/plan admin/reassign_partitions; $copy \$0/notification config/changes/config_change_" "$W"
-        sh -ec "$copy \$0/admin/delete_topics/file admin/delete_topics/t" "$S"
-        gone t
-    done
-    is "$(replicas_on_disk file) $(find config/changes -type f | wc -l)" '3/file-0 2'
+    topic t '{"0":[1]}'
+    install -m 644 "$W/plan" admin/reassign_partitions
+    install -m 644 "$W/notification" config/changes/config_change_
+    install -m 644 "$S/admin/delete_topics/file" admin/delete_topics/t
+    gone t
+    is "$(replicas_on_disk file) $(find config/changes -type f | wc -l)" '3/file-0 1'
     refused "$ENOENT" chmod 644 admin/reassign_partitions
-}
-
-# On Linux 5.10, such a writer is usually still runnable when kafkafs asks /proc for its system call.
-# bats test_tags=kernel
-@test "a writer with the lowest priority, on the processor of kafkafs, can set the mode of its request too" {
-    needs_to_trace_others
-    notification file >"$W/notification"
-    processor=$(awk '/^Cpus_allowed_list/ { print $2 + 0 }' /proc/self/status)
-    taskset -apc "$processor" "$DAEMON"
-    taskset -c "$processor" nice -n 19 python3 -c \
-        'import shutil, sys; [shutil.copy(*sys.argv[1:]) for _ in range(5)]' "$W/notification" config/changes/config_change_
-    is "$(find config/changes -type f | wc -l)" 5
 }

@@ -241,11 +241,10 @@ delete_through_kafka() {
 
 @test "a creation that meets a deletion gets a line that says where to look" {
     local command count=0
-    needs_to_trace_others
     topic t "$ALL"
     echo paused >.state/brokers/3/deletion
     delete_topic t
-    for command in 'echo "$0" >brokers/topics/t' 'echo "$0" >brokers/topics/t' 'busybox mkdir brokers/topics/t' \
+    for command in 'mkdir brokers/topics/t' 'busybox mkdir brokers/topics/t' \
         'busybox mkdir brokers/topics/t/partitions/1' 'echo "$0" >brokers/topics/t/.data' \
         'echo "{\"topics\":{\"t\":$0}}" >.state/admin/create_topics'; do
         run ! bash -c "$command" '{"partitions":1}'

@@ -21,13 +21,10 @@ needs_loop_device() {
 needs_ptrace() {
     strace -o /dev/null true || skip 'strace cannot trace a process here'
 }
-# With Yama's ptrace_scope=1, as on Ubuntu, an ordinary user's process may trace only its descendants. The same holds for
-# reading /proc/PID/syscall.
-may_trace_others() {
-    [ "$EUID" = 0 ] || ! grep -qs '[1-3]' /proc/sys/kernel/yama/ptrace_scope
-}
+# With Yama's ptrace_scope=1, as on Ubuntu, an ordinary user's process may trace only its descendants.
 needs_to_trace_others() {
-    may_trace_others || skip 'needs root to trace another process, because of kernel.yama.ptrace_scope'
+    [ "$EUID" = 0 ] || ! grep -qs '[1-3]' /proc/sys/kernel/yama/ptrace_scope ||
+        skip 'needs root to trace another process, because of kernel.yama.ptrace_scope'
 }
 # An ordinary user mounts through fusermount3, which is setuid.
 needs_fusermount_for_users() {

@@ -19,7 +19,7 @@ def has(c, topic, config):
 
 
 def hold(c, command):
-    """Returns the id of the held write, whose preview has the restored value."""
+    """Returns the id of the held write, whose preview has the old value."""
     c.sh(f'! {command}')
     held, = held_ids(c)
     find(r'flush.ms [12] ', c.read(f'.state/held/{held}'))
@@ -32,7 +32,7 @@ def a_config_has_its_old_value_or_its_new_one(c):
     c.topic('replaced', '1', 'flush.ms=3')
     c.produce('replaced', days=0)
     with confirming(c):
-        for tool in c.sh(str(REPLACE)).split() if EXTENDED else ('mv', 'git-apply'):
+        for tool in ('cp', 'rsync', 'patch', 'sed', 'vim', 'nvim', 'nano') if EXTENDED else ('cp', 'sed'):
             c.sh(replace(tool, file, {'flush.ms': '1'}))
             c.sh('! ' + replace(tool, file, {'flush.ms': 'soon'}))
             has(c, 'replaced', 'flush.ms=1')
@@ -40,46 +40,14 @@ def a_config_has_its_old_value_or_its_new_one(c):
             has(c, 'replaced', 'flush.ms=1')
             c.sh(replace(tool, file, {'flush.ms': '2'}))
             has(c, 'replaced', 'flush.ms=2')
-        confirm(c, hold(c, replace('install', file, {'retention.bytes': '1'})))
+        confirm(c, hold(c, replace('cp', file, {'retention.bytes': '1'})))
         has(c, 'replaced', 'retention.bytes=1')
 
 
 @story_on('primary')
-def git_keeps_a_protected_key_while_it_updates_the_file(c):
-    c.full_topic('patched')
-    for value, tool in enumerate(('git-apply', 'git-checkout'), 1):
-        c.sh(replace(tool, 'config/topics/patched', {'flush.ms': str(value), 'retention.ms': '-1'}))
-        c.intact('patched', f'flush.ms={value} retention.ms=-1')
-
-
-@story_on('primary')
-def a_link_or_a_cleanup_leaves_the_old_value(c):
-    file = 'config/topics/copied'
-    c.topic('copied', '1', 'flush.ms=3')
-    c.sh(f'! busybox ln -sf elsewhere {file}')
-    has(c, 'copied', 'flush.ms=3')
-    c.sh('! ' + replace('java-copy', file, {'flush.ms': 'soon'}))
-    find('the file stays', c.read('.state/errors'))
-    has(c, 'copied', 'flush.ms=3')
-    c.sh(replace('java-copy', file, {'flush.ms': '4'}))
-    has(c, 'copied', 'flush.ms=4')
-
-
-@story_on('primary')
-def a_new_topic_gets_nothing_of_the_old_one(c):
-    c.topic('namesake_of_old', '1', 'flush.ms=3')
-    c.sh(shlex.join(['python3', '-c', """
-import os, pathlib
-config, settled = pathlib.Path('config/topics/namesake_of_old'), pathlib.Path('.state/settled')
-config.unlink()
-os.mkdir('admin/delete_topics/namesake_of_old')
-settled.read_text()
-pathlib.Path('brokers/topics/namesake_of_old').write_text('{"version":1,"partitions":{"0":[1]}}')
-settled.read_text()
-try:
-    config.write_text('{]')
-except OSError:
-    exit(0)
-exit(1)"""]))
-    c.sh('echo segment.ms=900000 >>config/topics/namesake_of_old')
-    has(c, 'namesake_of_old', 'segment.ms=900000')
+def a_tool_that_removes_the_file_first_is_refused(c):
+    c.topic('removed_first', '1', 'flush.ms=3')
+    for tool in 'mv', 'install', 'tar', 'git-apply', 'git-checkout':
+        c.sh('! ' + replace(tool, 'config/topics/removed_first', {'flush.ms': '4'}))
+        has(c, 'removed_first', 'flush.ms=3')
+    find('in order to replace', c.read('.state/errors'))

@@ -42,9 +42,7 @@ bool acl_refuse_new_entry(const struct admin *a, const struct acl *acl, struct p
 
 bool admin_refuse_new_acls(const struct admin *a, const struct acl_resource *r, const GArray *acls, struct plan *plan)
 {
-    /* A temporary file, such as F.new, can keep the entries of F, and a file that is put back has no new ones. */
-    const struct request *request = a->write->request;
-    const bool is_strict = a->strict && !(request && request->context == CONTEXT_RESTORATION);
+    /* A temporary file, such as F.new, can keep the entries of F. */
     g_autofree char *path = acl_path(r), *original = write_original_path(a);
     g_autoptr(Bytes) stored = lookup_data(a->mirror, path), kept = original ? lookup_data(a->mirror, original) : NULL;
     g_autoptr(GArray) before = acls_decode(stored), of_original = acls_decode(kept);
@@ -56,7 +54,7 @@ bool admin_refuse_new_acls(const struct admin *a, const struct acl_resource *r, 
             plan_refuse(plan, EINVAL, "invalid name for the cluster resource: use kafka-acl/Cluster/kafka-cluster");
             return true;
         }
-        if (is_strict && !acls_contain(of_original, acl) && acl_refuse_new_entry(a, acl, plan))
+        if (a->strict && !acls_contain(of_original, acl) && acl_refuse_new_entry(a, acl, plan))
             return true;
     }
     return false;

@@ -135,8 +135,6 @@ static void plan_new(const struct admin *a, const struct request_planner *planne
     bool passed = plan_reviewed(planner, request, &review, ret);
     if (!passed && request->can_ask)
         make_prompt(a, request, &review, stale, ret);
-    else if (!passed && request->is_provisional)
-        *ret = (struct plan){.type = PLAN_REFUSE, .err = EPERM, .refusal = REFUSAL_HELD};
     else if (!passed)
         hold_request(a, request, &review, ret);
     else if (!request->dry_run)
@@ -337,26 +335,6 @@ static void plan_confirmation(
     ret->more = due->len > 1;
 }
 
-/* Puts back a file that a program has removed and then failed to replace. This request is never held. If it has no
- * value, the removal itself was held, and is discarded, because the program never meant only to remove the file. */
-static void plan_restoration(
-        const struct admin *a, const struct request_planner *planner, const struct request *request, struct plan *ret)
-{
-    if (request->value) {
-        planner->plan(planner->ctx, request, NULL, ret);
-        return;
-    }
-    g_autoptr(GPtrArray) all = held_writes_list(a->held);
-    for (guint i = 0; i < all->len; i++) {
-        const struct held_write *w = all->pdata[i];
-        bool removes_file = !w->request.value && strcmp(path_of(&w->request), request->path) == 0;
-        if (removes_file && held_writes_remove(a->held, w->id))
-            journal_error(a->errors, 0, request->path,
-                    "the held removal %s was discarded, because its program has failed to write a new file", w->id);
-    }
-    ret->type = PLAN_NOTHING;
-}
-
 void confirm_plan(
         const struct admin *a, const struct request_planner *planner, const struct request *request, struct plan *ret)
 {
@@ -370,8 +348,6 @@ void confirm_plan(
             ret->type = PLAN_NOTHING;
         else
             plan_refuse_with(ret, ENOENT, NULL);
-    } else if (request->context == CONTEXT_RESTORATION) {
-        plan_restoration(a, planner, request, ret);
     } else if (request->context == CONTEXT_TEMPORARY || (request->dry_run && request->can_ask)) {
         /* Plan these without a review. The removal of a temporary file is never held, because the file must not stay on
          * the cluster. A dry run gets no prompt, because the user is asked later, about the whole value. */

@@ -2,6 +2,7 @@
 
 #include "fs/base/clock.h"
 #include "fs/fuse/caller.h"
+#include "fs/fuse/callers/rule.h"
 #include "fs/fuse/copy.h"
 
 struct callers {
@@ -47,9 +48,6 @@ static void read_fact(struct operation *op, enum fact fact)
     case FACT_DIRECTORY:
         facts->directory = caller_directory(req);
         break;
-    case FACT_SYSCALL:
-        facts->syscall = caller_syscall(req, op->name);
-        break;
     case FACT_VIM:
         facts->is_vim = process_is_vim(op->thread);
         break;
@@ -90,7 +88,6 @@ struct operation callers_describe_handle(
             .handle = h->fh,
             .has_created = h->created,
             .has_emptied = h->fresh,
-            .is_redirection = h->is_redirection,
             .thread = h->opener,
             .user = h->user,
             .facts = {.is_vim = h->is_of_vim, .process = h->process}};
@@ -118,7 +115,7 @@ struct ruling callers_judge(struct mount *m, struct operation *op)
     struct ruling r = rules_judge(callers_lock(m), op);
     callers_unlock(m, op);
     if (r.reason && r.type != RULING_REFUSE) {
-        journal_error(m->errors, r.err, r.subject, "%s", r.reason);
+        journal_error(m->errors, 0, r.subject, "%s", r.reason);
         g_clear_pointer(&r.reason, g_free);
     }
     return r;
@@ -129,12 +126,21 @@ void callers_note_failed_lookup(fuse_req_t req, int err, const char *path, const
     struct operation op = callers_describe(req, OPERATION_FAILED_LOOKUP, (struct operand){.path = path});
     op.err = err;
     op.why = why;
-    callers_judge(mount_of(req), &op);
+    struct mount *m = mount_of(req);
+    const struct ruling r = rules_judge(callers_lock(m), &op);
+    callers_unlock(m, &op);
+    if (r.reason && r.is_quiet)
+        journal_error_quietly(m->errors, err, path, r.reason);
+    else if (r.reason)
+        journal_error(m->errors, err, path, "%s", r.reason);
+    g_free(r.reason);
 }
 
-enum removal_state callers_removal(struct mount *m, struct operation *op)
+bool callers_makes_directories(fuse_req_t req)
 {
-    enum removal_state state = rules_removal(callers_lock(m), op);
-    callers_unlock(m, op);
-    return state;
+    struct operation op = callers_describe(req, OPERATION_LOOKUP, (struct operand){0});
+    callers_lock(mount_of(req));
+    bool is_mkdir = operation_runs(&op, PROGRAM_MKDIR);
+    callers_unlock(mount_of(req), &op);
+    return is_mkdir;
 }

@@ -20,10 +20,10 @@ struct operation callers_describe_handle(
 
 /* Logs and frees the reason, unless the ruling is a refusal. */
 struct ruling callers_judge(struct mount *m, struct operation *op);
-/* Logs why a lookup fails, if its caller was about to remove the path. */
+/* Logs why a lookup fails. A change may have been about to follow. */
 void callers_note_failed_lookup(fuse_req_t req, int err, const char *path, const char *why);
-/* See rules_removal(). */
-enum removal_state callers_removal(struct mount *m, struct operation *op);
+/* Returns whether the caller is mkdir(1) or install(1). */
+bool callers_makes_directories(fuse_req_t req);
 
 struct history *callers_lock(struct mount *m);
 /* Also frees the facts that were read for the operation, which may be NULL. */

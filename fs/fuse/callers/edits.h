@@ -6,9 +6,6 @@
 /* The type is OPERATION_NONE if the edit has no caller, or changes nothing that a rule follows. */
 struct operation callers_describe_edit(const struct edit *e);
 
-/* Between these two calls, the caller's time does not count. */
 void callers_begin_edit(struct edit *e);
 void callers_end_edit(struct edit *e);
-/* Call it with 1 when the edit begins to wait at a question, which includes waiting for its turn, and then with -1. */
-void callers_count_question(const struct edit *e, int difference);
 void callers_note_step(const struct edit *e);

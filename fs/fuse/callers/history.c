@@ -3,16 +3,14 @@
 #include <string.h>
 #include "fs/base/text.h"
 
-enum { SWEEP_MS = 1000, MAX_THREADS = 1024 };
+enum { SWEEP_MS = 1000 };
 
 struct history {
     const struct mount_facts *mount;
     bool (*has_ended)(pid_t process);
     GHashTable *processes; /* &key -> struct process_history */
-    GHashTable *latest;    /* the set of the newest entries for each type and path */
     GQueue entries;        /* oldest first */
     size_t bytes;          /* of their values */
-    unsigned kept;
     int64_t now_ms, swept_ms;
 };
 
@@ -38,8 +36,6 @@ void history_set_value(struct history *h, struct history_entry *e, struct bytes 
 
 static void drop_entry(struct history *h, struct history_entry *e)
 {
-    if (g_hash_table_lookup(h->latest, e) == e)
-        g_hash_table_remove(h->latest, e);
     g_hash_table_remove(e->process->entries, e);
     g_queue_unlink(&h->entries, &e->link);
     history_set_value(h, e, NULL);
@@ -59,23 +55,6 @@ static int64_t key_of(struct operation *op)
     return operation_process(op) != 0 ? operation_process(op) : -(int64_t)op->user;
 }
 
-static int64_t clock_of(const struct history *h, const struct process_history *p)
-{
-    return p->clock_ms + (p->waits > 0 ? 0 : h->now_ms - p->active_ms);
-}
-
-int64_t history_real_clock(const struct history *h, const struct process_history *p)
-{
-    return p->real_clock_ms + (p->questions > 0 ? 0 : h->now_ms - p->active_ms);
-}
-
-static void mark_active(const struct history *h, struct process_history *p)
-{
-    p->clock_ms = clock_of(h, p);
-    p->real_clock_ms = history_real_clock(h, p);
-    p->active_ms = h->now_ms;
-}
-
 static void clear_command(struct command *c)
 {
     g_free(c->program);
@@ -88,10 +67,8 @@ static void clear_process(struct history *h, struct process_history *p)
     g_autoptr(GList) entries = g_hash_table_get_keys(p->entries);
     for (const GList *e = entries; e; e = e->next)
         drop_entry(h, e->data);
-    g_hash_table_remove_all(p->threads);
     clear_command(&p->command);
     p->recursion = RECURSION_UNCHECKED;
-    p->touches_first = false;
 }
 
 static gboolean drop_process(void *key, void *process, void *history)
@@ -99,7 +76,6 @@ static gboolean drop_process(void *key, void *process, void *history)
     struct process_history *p = process;
     clear_process(history, p);
     g_hash_table_unref(p->entries);
-    g_hash_table_unref(p->threads);
     g_free(p);
     return TRUE;
 }
@@ -139,25 +115,11 @@ struct process_history *history_process(struct history *h, struct operation *op)
         p = g_new0(struct process_history, 1);
         p->key = key_of(op);
         p->entries = g_hash_table_new(entry_hash, entry_equal);
-        p->threads = g_hash_table_new_full(NULL, NULL, NULL, g_free);
         g_hash_table_insert(h->processes, &p->key, p);
         verify_identity(h, p, op);
     }
-    mark_active(h, p);
+    p->active_ms = h->now_ms;
     return p;
-}
-
-struct thread_history *history_thread(struct history *h, struct operation *op)
-{
-    GHashTable *threads = history_process(h, op)->threads;
-    struct thread_history *t = g_hash_table_lookup(threads, GINT_TO_POINTER(op->thread));
-    if (t)
-        return t;
-    if (g_hash_table_size(threads) >= MAX_THREADS)
-        g_hash_table_remove_all(threads);
-    t = g_new0(struct thread_history, 1);
-    g_hash_table_insert(threads, GINT_TO_POINTER(op->thread), t);
-    return t;
 }
 
 /* Another name shows that the process has called execve(2). */
@@ -173,39 +135,20 @@ const struct command *history_command(struct history *h, struct operation *op)
     c->names = text_set_new();
     for (char **argument = arguments; argument && *argument; argument++)
         g_hash_table_add(c->names, g_path_get_basename(*argument));
-    if (program_is(program, PROGRAM_GIT))
-        c->git = git_command_of(arguments);
+    c->is_git_update = program_is(program, PROGRAM_GIT) && git_updates_files(arguments);
     return c;
-}
-
-void history_begin_wait(struct history *h, struct process_history *p)
-{
-    mark_active(h, p);
-    p->waits++;
-}
-
-void history_end_wait(struct history *h, struct process_history *p)
-{
-    mark_active(h, p);
-    p->waits--;
-}
-
-void history_count_question(struct history *h, struct process_history *p, int difference)
-{
-    mark_active(h, p);
-    p->questions += difference;
 }
 
 /* ---- entries ---- */
 
 int64_t history_age_ms(const struct history *h, const struct history_entry *e)
 {
-    return clock_of(h, e->process) - e->at_ms;
+    return h->now_ms - e->at_ms;
 }
 
 static bool has_expired(const struct history *h, const struct history_entry *e)
 {
-    bool lasts = (e->is_lasting || e->state == REMOVAL_KEPT) && is_identified(e->process);
+    bool lasts = e->is_lasting && is_identified(e->process);
     return !lasts && history_age_ms(h, e) > HISTORY_RECENT_MS;
 }
 
@@ -214,31 +157,12 @@ static bool is_valid(const struct history *h, const struct history_entry *e)
     return !has_expired(h, e) && e->topic == mount_topic_of(h->mount, e->path);
 }
 
-static struct history_entry *find_in(struct history *h, GHashTable *set, enum operation_type type, const char *path)
-{
-    const struct history_entry key = {.type = type, .path = (char *)path};
-    struct history_entry *e = g_hash_table_lookup(set, &key);
-    return e && is_valid(h, e) ? e : NULL;
-}
-
 struct history_entry *history_find(struct history *h, struct operation *op, enum operation_type type, const char *path)
 {
     const struct process_history *p = history_find_process(h, op);
-    return p ? find_in(h, p->entries, type, path) : NULL;
-}
-
-struct history_entry *history_latest(struct history *h, enum operation_type type, const char *path)
-{
-    return find_in(h, h->latest, type, path);
-}
-
-void history_renew(struct history *h, struct history_entry *e)
-{
-    mark_active(h, e->process);
-    e->at_ms = clock_of(h, e->process);
-    e->real_at_ms = history_real_clock(h, e->process);
-    g_queue_unlink(&h->entries, &e->link);
-    g_queue_push_tail_link(&h->entries, &e->link);
+    const struct history_entry key = {.type = type, .path = (char *)path};
+    struct history_entry *e = p ? g_hash_table_lookup(p->entries, &key) : NULL;
+    return e && is_valid(h, e) ? e : NULL;
 }
 
 struct history_entry *history_add(struct history *h, struct operation *op, enum operation_type type, const char *path)
@@ -256,34 +180,10 @@ struct history_entry *history_add(struct history *h, struct operation *op, enum 
         *e = (struct history_entry){.type = type, .path = e->path, .process = p, .link = e->link};
     }
     e->topic = mount_topic_of(h->mount, path);
-    history_renew(h, e);
-    g_hash_table_add(h->latest, e);
+    e->at_ms = h->now_ms;
+    g_queue_unlink(&h->entries, &e->link);
+    g_queue_push_tail_link(&h->entries, &e->link);
     return e;
-}
-
-GPtrArray *history_paths(struct history *h, struct operation *op, enum operation_type type)
-{
-    GPtrArray *paths = g_ptr_array_new_with_free_func(g_free);
-    g_autoptr(GList) entries = g_hash_table_get_keys(history_process(h, op)->entries);
-    for (const GList *item = entries; item; item = item->next) {
-        const struct history_entry *e = item->data;
-        if (e->type == type && is_valid(h, e))
-            g_ptr_array_add(paths, g_strdup(e->path));
-    }
-    g_ptr_array_sort(paths, text_compare);
-    return paths;
-}
-
-void history_note_removal(struct history *h, struct history_entry *e, enum removal_event event)
-{
-    h->kept -= e->state == REMOVAL_KEPT;
-    e->state = removal_next[e->state][event];
-    h->kept += e->state == REMOVAL_KEPT;
-}
-
-unsigned history_count_kept(const struct history *h)
-{
-    return h->kept;
 }
 
 /* ---- the whole ---- */
@@ -293,7 +193,7 @@ static gboolean drop_if_ended(void *key, void *process, void *history)
 {
     const struct history *h = history;
     const struct process_history *p = process;
-    bool is_idle = p->waits == 0 && h->now_ms > p->active_ms + HISTORY_RECENT_MS;
+    bool is_idle = h->now_ms > p->active_ms + HISTORY_RECENT_MS;
     if (!is_idle || (is_identified(p) && !h->has_ended((pid_t)p->key)))
         return FALSE;
     return drop_process(key, process, history);
@@ -325,7 +225,6 @@ struct history *history_new(const struct mount_facts *mount, bool (*has_ended)(p
     h->mount = mount;
     h->has_ended = has_ended;
     h->processes = g_hash_table_new(g_int64_hash, g_int64_equal);
-    h->latest = g_hash_table_new(entry_hash, entry_equal);
     return h;
 }
 
@@ -333,6 +232,5 @@ void history_free(struct history *h)
 {
     g_hash_table_foreach_remove(h->processes, drop_process, h);
     g_hash_table_unref(h->processes);
-    g_hash_table_unref(h->latest);
     g_free(h);
 }

@@ -11,16 +11,13 @@ enum operation_type {
     OPERATION_READ,
     OPERATION_OPEN, /* for writing */
     OPERATION_CREATE,
-    OPERATION_FAILED_CREATE, /* of a file, a directory, a link or a special file */
     OPERATION_MKNOD,
     OPERATION_MKDIR,
-    OPERATION_WRITE, /* any change that gives the path a value */
-    OPERATION_FAILED_WRITE,
-    OPERATION_CLOSE,
+    OPERATION_WRITE,     /* any change that gives the path a value */
+    OPERATION_SET_MTIME, /* to another time than the present */
     OPERATION_UNLINK,
     OPERATION_RMDIR,
     OPERATION_RENAME,
-    OPERATION_OTHER_CHANGE,
 };
 
 /* What is the same for all operations of a mount. */
@@ -45,26 +42,14 @@ struct operand {
     uint64_t ino; /* 0 if there is no znode */
 };
 
-/* The kernel sends the same lookup for each of these. */
-enum system_call {
-    SYSCALL_UNKNOWN,
-    SYSCALL_OTHER,
-    SYSCALL_CREATE,           /* open(2) with O_CREAT */
-    SYSCALL_CREATE_EXCLUSIVE, /* with O_EXCL too, or mkdir(2), mknod(2) or symlink(2) */
-    SYSCALL_LINK,             /* link(2), for the new name */
-    SYSCALL_TOUCH,            /* It sets the times to the present. */
-    SYSCALL_SET_ATTRIBUTES,
-};
-
 enum fact {
     FACT_STARTED = 1 << 0,
     FACT_PROGRAM = 1 << 1,
     FACT_ARGUMENTS = 1 << 2,
     FACT_DIRECTORY = 1 << 3,
-    FACT_SYSCALL = 1 << 4,
-    FACT_VIM = 1 << 5,
-    FACT_ORIGINAL = 1 << 6,
-    FACT_PROCESS = 1 << 7,
+    FACT_VIM = 1 << 4,
+    FACT_ORIGINAL = 1 << 5,
+    FACT_PROCESS = 1 << 6,
 };
 
 /* What /proc tells about a caller. Each member is 0, NULL or false if it is unknown. */
@@ -73,7 +58,6 @@ struct proc_facts {
     char *program;
     GStrv arguments;
     char *directory;
-    enum system_call syscall;
     bool is_vim;
     bool has_original_open; /* It has another file open whose path ends like that of the operand. */
     pid_t process;          /* It is known without /proc, unless the caller is outside the PID namespace. */
@@ -86,24 +70,20 @@ struct operation {
     struct operand target; /* of a rename */
     int flags;             /* of open(2) */
     mode_t mode;
-    const char *name; /* of a lookup, as the caller has spelled it */
-    int err;          /* of a failed lookup */
-    const char *why;  /* A change that follows this lookup would fail for this reason. May be NULL. */
+    int err;         /* of a failed lookup */
+    const char *why; /* A mkdir that follows this lookup would fail for this reason. May be NULL. */
 
-    /* ---- of a write or a removal; the values are borrowed, and may be NULL ---- */
+    /* ---- of a write; the values are borrowed, and may be NULL ---- */
     struct bytes *value, *old_value;
     uint64_t handle; /* 0 if no file is open */
     bool has_created, has_emptied;
-    bool is_redirection; /* A duplicate of the descriptor was closed before a write, as a shell does it. */
-    uint64_t topic;      /* policy.topic_of when the change began */
-    int64_t began_ms;    /* history_real_clock() when the change began, or 0 */
+    uint64_t topic; /* policy.topic_of when the change began */
     bool is_dry_run;
-    bool was_skipped; /* See RULING_PRETEND_IF_REFUSED. */
 
     /* ---- the caller ---- */
     pid_t thread; /* 0 if it cannot be identified */
     uid_t user;
-    bool copies_tree;      /* copy_makes() */
+    bool copies_tree;      /* copy_makes(), or for OPERATION_SET_MTIME: it has made the directories above */
     bool has_private_file; /* only for a rename */
 
     /* A read of /proc costs as much as a request, so each fact is read when a rule first asks for it. */

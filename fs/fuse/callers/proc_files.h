@@ -3,7 +3,7 @@
  * Reads the files of /proc/PID without hanging the mount. Each process id here is one of /proc.
  *
  * execve(2) closes files, and so waits for this mount to answer a FLUSH. Meanwhile it holds a lock that some kernels,
- * such as Linux 6.12.107, also take to read `stat`, `syscall`, `exe`, `cwd` and the links in `fd`. These files may
+ * such as Linux 6.12.107, also take to read `stat`, `exe`, `cwd` and the links in `fd`. These files may
  * therefore be read only while their process is known not to be in execve(2), as when it waits for another request.
  * `status`, `comm` and `children` do not take the lock.
  *

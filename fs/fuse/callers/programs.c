@@ -15,17 +15,16 @@ static const char *const *const program_names[] = {
         /* patch writes its result beside the file, and then renames it. The cluster must not get that file
          * (rules_editors.c). */
         [PROGRAM_PATCH] = PATTERNS("patch"),
-        /* `git apply` removes all changed files before it writes any, and stops at its first failure, even in a new
-         * file (rules_replacements.c). See also enum git_command. */
+        /* git removes a file in order to update it (rules_replacements.c). */
         [PROGRAM_GIT] = PATTERNS("git"),
         /* A copied delete marker must start no deletion. A marker is shown without the owner's write bit, and a copy
          * keeps that mode. But unless root runs them, tar and `cp -a` add the bit while they work, and
          * `rsync --inplace` always does. Only their names then give them away (rules_copies.c). They also return to
          * each directory that they have made, which fails if it was a marker (rules_copies.c). */
-        [PROGRAM_COPIER] = PATTERNS("cp", "tar", "gtar", "bsdtar", "cpio", "rsync"),
+        [PROGRAM_COPIER] = PATTERNS("cp", "tar", "gtar", "bsdtar", "cpio", "rsync", "unzip"),
         /* These remove a file in order to replace it, as the copiers, patch, vim and git can. The removal is their
          * first request, so only their names tell it from that of rm (rules_replacements.c). */
-        [PROGRAM_REPLACER] = PATTERNS("mv", "install", "ln", "unzip"),
+        [PROGRAM_REPLACER] = PATTERNS("mv", "install", "ln"),
         /* `busybox cp` has the same name as `busybox sh`, so only the mode shows that it copies (rules_copies.c). It is
          * no PROGRAM_COPIER, because the shell would then never see its marker go. */
         [PROGRAM_BUSYBOX] = PATTERNS("busybox*"),
@@ -34,8 +33,8 @@ static const char *const *const program_names[] = {
         [PROGRAM_RSYNC] = PATTERNS("rsync"),
         /* A shell sorts the names of `rm -r *` too, so rm is recognized by its arguments (rules_removals.c). */
         [PROGRAM_RM] = PATTERNS("rm"),
-        /* If the lookup before a removal fails, the kernel sends no removal. For these programs, the lookup therefore
-         * logs the reason (rules_reasons.c). */
+        /* If the lookup before a removal fails, the kernel sends no removal. For these programs, the terminal
+         * therefore shows why it has failed (rules_reasons.c). */
         [PROGRAM_REMOVER] = PATTERNS("rm", "rmdir", "unlink"),
         /* `mkdir -p MARKER/x` reports a failure although it has created the marker, which starts the deletion
          * (rules_reasons.c). With -m, it opens the marker afterwards, to set its mode (rules_copies.c). */
@@ -77,12 +76,9 @@ static const char *find_git_command(char *const *arguments)
     return "";
 }
 
-enum git_command git_command_of(char *const *arguments)
+bool git_updates_files(char *const *arguments)
 {
-    const char *command = find_git_command(arguments);
-    if (matches_any(command, PATTERNS("rm", "clean")))
-        return GIT_REMOVAL;
-    return matches_any(command, PATTERNS("apply", "am")) ? GIT_PATCH : GIT_CHECKOUT;
+    return !matches_any(find_git_command(arguments), PATTERNS("rm", "clean"));
 }
 
 bool mkdir_sets_mode(char *const *arguments)

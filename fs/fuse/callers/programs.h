@@ -4,7 +4,7 @@
  * their own files. programs.c gives the reason for each fact. Other files act on the facts, and compare no program's
  * name themselves. Pure.
  *
- * The list of programs is closed. A further program gets a rule about its calls, or the manual names its limit.
+ * The list of programs is closed.
  */
 #include <glib.h>
 #include <stdbool.h>
@@ -27,16 +27,8 @@ enum program_kind {
 /* A program can be of several kinds. `name` is NULL if it is unknown, and then it is of none. */
 bool program_is(const char *name, enum program_kind kind);
 
-enum git_command {
-    GIT_NONE,
-    GIT_REMOVAL, /* rm and clean, whose exit status tells whether a removal has worked */
-    GIT_PATCH,   /* apply and am, which write FILE~PID if they cannot remove FILE, and rename that */
-    /* The others cannot update a file unless they have removed it. If they meant to delete it, they only warn of a
-     * failure. So a refused removal may seem to succeed, without giving them a false exit status. */
-    GIT_CHECKOUT,
-};
-/* `arguments` is the command line, or NULL if that is unknown. */
-enum git_command git_command_of(char *const *arguments);
+/* Returns whether git, with this command line, removes files in order to update them. It may be NULL. */
+bool git_updates_files(char *const *arguments);
 /* Returns whether this is the command line of `mkdir -m` or `install -d`. It may be NULL. */
 bool mkdir_sets_mode(char *const *arguments);
 

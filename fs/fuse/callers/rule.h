@@ -13,11 +13,11 @@ void note_write_for_editors(struct history *h, struct operation *op, enum outcom
 /* rules_removals.c */
 rule_function rule_tidying_by_git, rule_recursive_removal, rule_named_directory, rule_recursion_in_state;
 /* rules_replacements.c */
-rule_function rule_replaced_plan;
-rule_function rule_checkout, rule_removed_name, rule_new_file, rule_failed_replacement, rule_hard_link, rule_cleanup;
+rule_function rule_replaced_plan, rule_replaced_settings, rule_removed_name;
+void pretend_removal(struct history *h, struct operation *op, struct ruling *r);
 void note_change_for_replacements(struct history *h, struct operation *op, enum outcome outcome);
 /* rules_reasons.c */
-rule_function rule_failed_removal, rule_failed_creation, rule_marker_on_the_way;
+rule_function rule_failed_lookup, rule_failed_creation, rule_marker_on_the_way;
 
 static inline void ruling_refuse(struct ruling *r, int err, const char *why)
 {
@@ -36,16 +36,6 @@ static inline bool operation_runs(struct operation *op, enum program_kind kind)
 {
     char **arguments = operation_is_by(op, PROGRAM_BUSYBOX) ? operation_fact(op, FACT_ARGUMENTS)->arguments : NULL;
     return operation_is_by(op, kind) || (arguments && arguments[0] && program_is(arguments[1], kind));
-}
-
-static inline enum system_call operation_syscall(struct operation *op)
-{
-    return operation_fact(op, FACT_SYSCALL)->syscall;
-}
-
-static inline bool operation_may_create(struct operation *op)
-{
-    return operation_syscall(op) == SYSCALL_CREATE || operation_syscall(op) == SYSCALL_CREATE_EXCLUSIVE;
 }
 
 static inline bool operation_is_in_tree(const struct operation *op)

@@ -11,72 +11,70 @@ static bool is_kept(const struct operation *op)
     return operation_is_on(op, op->file.type == OPERAND_DATA ? PATH_DATA_KEPT : PATH_KEPT);
 }
 
-/* Without /proc, the first lookup of a file is taken for its creation, and all later ones for a use. After a writer has
- * closed the file, the next lookup is for setting its attributes. */
-static bool is_first_visit(struct history *h, struct operation *op)
+/* Returns the directory that the copy of this node began with, such as its topic, to be freed. */
+static char *top_of_copy(const struct operation *op)
 {
-    const struct history_entry *earlier = history_latest(h, OPERATION_LOOKUP, op->file.path);
-    if (earlier && earlier->ino == op->file.ino)
-        return false;
-    struct history_entry *e = history_add(h, op, OPERATION_LOOKUP, op->file.path);
-    e->ino = op->file.ino;
-    e->is_lasting = true;
-    return true;
+    char *path = g_strdup(op->file.path);
+    while (policy_path_is(op->mount->policy, path, PATH_KEPT)) {
+        g_autofree char *below = path;
+        path = path_parent(below);
+    }
+    return path;
 }
 
+/* Python's copytree makes each directory without a look, and gives each file the time of its original. That shows a
+ * copy, which ends when the top directory gets its time too. */
+static void note_mtime(struct history *h, struct operation *op)
+{
+    g_autofree char *top = top_of_copy(op);
+    bool has_ended = op->file.type == OPERAND_ZNODE && strcmp(top, op->file.path) == 0;
+    history_add(h, op, OPERATION_SET_MTIME, top)->outcome = has_ended ? OUTCOME_VOID : OUTCOME_DONE;
+}
+
+/* For a program that is no known copier. If /proc hides the program, it may be one. */
+static bool seems_to_copy(struct history *h, struct operation *op)
+{
+    if (!operation_fact(op, FACT_PROGRAM)->program)
+        return true;
+    if (!op->file.is_directory)
+        return operation_fact(op, FACT_ORIGINAL)->has_original_open;
+    g_autofree char *top = top_of_copy(op);
+    const struct history_entry *dated = history_find(h, op, OPERATION_SET_MTIME, top);
+    return dated && dated->outcome == OUTCOME_DONE;
+}
+
+/* A known copier misses a name until it has created it. A program that only seems to copy misses it once. */
 void rule_copied_tree(struct history *h, struct operation *op, struct ruling *r)
 {
-    if (op->type == OPERATION_CLOSE && !op->mount->is_raw && is_kept(op))
-        is_first_visit(h, op);
     if (!op->copies_tree)
         return;
-    if (op->type == OPERATION_CREATE && (op->flags & O_EXCL)) {
+    if (op->type == OPERATION_SET_MTIME) {
+        note_mtime(h, op);
+        return;
+    }
+    if (op->type == OPERATION_LOOKUP) {
+        if (history_find(h, op, OPERATION_LOOKUP, op->file.path))
+            return;
+        bool is_copier = operation_runs(op, PROGRAM_COPIER);
+        if (is_copier || seems_to_copy(h, op))
+            r->type = RULING_PRETEND_ABSENT;
+        if (is_copier || r->type == RULING_GO_ON)
+            return;
+    } else if (op->flags & O_EXCL) {
         r->flags = (op->flags & ~O_EXCL) | O_TRUNC;
         r->is_copy = true;
-    } else if (op->type == OPERATION_LOOKUP && op->file.exists) {
-        enum system_call call = operation_syscall(op);
-        if (call == SYSCALL_CREATE_EXCLUSIVE || (call == SYSCALL_UNKNOWN && is_first_visit(h, op)))
-            r->type = RULING_PRETEND_ABSENT;
     }
+    history_add(h, op, OPERATION_LOOKUP, op->file.path)->is_lasting = true;
 }
 
-/* The kernel gives the EEXIST itself, so only the lookup shows it. Reading /proc takes longer than a lookup, so that
- * ends for a thread that only looks. */
-static void note_lookup(struct history *h, struct operation *op)
-{
-    enum { ENOUGH_LOOKUPS = 8 };
-    if (!op->file.exists || op->file.is_directory || !is_kept(op))
-        return;
-    struct thread_history *thread = history_thread(h, op);
-    if (thread->lookups >= ENOUGH_LOOKUPS)
-        return;
-    if (operation_syscall(op) == SYSCALL_CREATE_EXCLUSIVE)
-        thread->refused_ino = op->file.ino;
-    else
-        thread->lookups++;
-}
-
-/* tar removes a file that it could not create, and tries again. rule_new_file() then lets it create the file. */
+/* tar removes a file that it could not create, and tries again. rule_removed_name() then lets it create the file. */
 void rule_extracted_file(struct history *h, struct operation *op, struct ruling *r)
 {
-    if (op->mount->is_raw || !operation_is_in_tree(op))
+    if (op->mount->is_raw || !operation_is_in_tree(op) || !is_kept(op) || !operation_runs(op, PROGRAM_COPIER))
         return;
-    if (op->type == OPERATION_LOOKUP) {
-        note_lookup(h, op);
-        return;
-    }
-    if (!history_find_process(h, op) || (op->type == OPERATION_CREATE && !(op->flags & O_EXCL)))
-        return;
-    struct thread_history *thread = history_thread(h, op);
-    bool was_refused = op->file.exists && thread->refused_ino == op->file.ino;
-    thread->lookups = 0;
-    if (op->type == OPERATION_CREATE) {
-        thread->refused_ino = 0;
-        r->is_copy |= was_refused && op->file.type == OPERAND_ZNODE;
-    } else if (was_refused) {
-        history_note_removal(h, history_add(h, op, OPERATION_UNLINK, op->file.path), ON_PRETENDED);
-        r->type = RULING_PRETEND_DONE;
-    }
+    pretend_removal(h, op, r);
+    if (operation_runs(op, PROGRAM_RSYNC)) /* It will not create the file again. */
+        r->reason = g_strdup("not removed: the cluster maintains this node; to remove it anyway, use rm");
 }
 
 /* A directory on the command line may be called like a topic, so for a marker the word `delete_topics` is needed too.
@@ -105,25 +103,11 @@ bool rules_copies_saved_tree(struct history *h, struct operation *op)
     return copies && !rules_names_file(h, op);
 }
 
-/* A second creation of the name is a new request, and must not meet the first. */
-static bool is_finishing_copy(struct operation *op)
+static bool sets_mode_afterwards(struct operation *op, const struct history_entry *made)
 {
-    bool sets_mode =
-            operation_is_by(op, PROGRAM_MKDIR) && mkdir_sets_mode(operation_fact(op, FACT_ARGUMENTS)->arguments);
-    if (operation_runs(op, PROGRAM_COPIER) || sets_mode)
-        return !operation_may_create(op);
-    return operation_syscall(op) == SYSCALL_SET_ATTRIBUTES || operation_syscall(op) == SYSCALL_TOUCH;
-}
-
-/* Many libraries create a file only if they cannot touch it. A polled tree may not show yet that the topic is a new
- * one, so a process that has begun with a touch once never finds an old marker with another. */
-static bool touches_before_creating(struct history *h, struct operation *op, bool has_made_marker)
-{
-    if (!op->mount->is_polled || !operation_is_on(op, PATH_MARKER) || operation_syscall(op) != SYSCALL_TOUCH)
-        return false;
-    struct process_history *p = history_process(h, op);
-    p->touches_first |= !has_made_marker;
-    return p->touches_first;
+    if (operation_is_by(op, PROGRAM_MKDIR)) /* Of these, only install creates files. */
+        return made->type == OPERATION_CREATE || mkdir_sets_mode(operation_fact(op, FACT_ARGUMENTS)->arguments);
+    return operation_runs(op, PROGRAM_COPIER);
 }
 
 /* A delete marker or a plan is gone before the call that made it returns. But `mkdir -m`, or a program that copies
@@ -135,9 +119,7 @@ void rule_consumed_znode(struct history *h, struct operation *op, struct ruling 
     const struct history_entry *made = history_find(h, op, OPERATION_MKDIR, op->file.path);
     if (!made)
         made = history_find(h, op, OPERATION_CREATE, op->file.path);
-    if (touches_before_creating(h, op, made != NULL))
-        return;
-    if (made && made->outcome == OUTCOME_CONSUMED && is_finishing_copy(op))
+    if (made && made->outcome == OUTCOME_CONSUMED && sets_mode_afterwards(op, made))
         r->type = made->type == OPERATION_MKDIR ? RULING_PRETEND_DIRECTORY : RULING_PRETEND_FILE;
 }
 

@@ -87,14 +87,12 @@ static bool is_vim_backup(struct history *h, struct operation *op)
     return !is_being_edited && operation_fact(op, FACT_VIM)->is_vim;
 }
 
-/* Returns whether this is the file that git writes beside one that it has tried to remove. */
-static bool is_git_output(struct history *h, struct operation *op, int flags)
+/* If `git apply` may not remove a file, it writes another beside it, and renames that. */
+static bool is_git_output(struct operation *op, int flags)
 {
-    const char *path = op->file.path, *suffix = strrchr(path_name(path), '~');
-    if (!suffix || !(flags & O_EXCL) || !suffix_is_git_output(suffix))
-        return false;
-    g_autofree char *original = g_strndup(path, (size_t)(suffix - path));
-    return history_find(h, op, OPERATION_UNLINK, original) != NULL;
+    const char *suffix = strrchr(path_name(op->file.path), '~');
+    return suffix && (flags & O_EXCL) && suffix_is_git_output(suffix) && operation_is_by(op, PROGRAM_GIT) &&
+           operation_is_on(op, PATH_MANAGED);
 }
 
 /* An editor tries to create such files beside any file that it opens or saves, and can do without them. */
@@ -136,7 +134,9 @@ void rule_editor_file(struct history *h, struct operation *op, struct ruling *r)
     } else if (op->file.type == OPERAND_STATE) {
         if (is_optional_file(path_name(op->file.path), r->flags))
             ruling_refuse(r, EPERM, NULL);
-    } else if (is_znode && (opens_like_mkstemp(op->mode, r->flags) || is_git_output(h, op, r->flags))) {
+    } else if (is_znode && is_git_output(op, r->flags)) { /* The refused removal has logged the reason. */
+        ruling_refuse(r, EPERM, NULL);
+    } else if (is_znode && opens_like_mkstemp(op->mode, r->flags)) {
         r->type = RULING_PRETEND_TEMPORARY;
     } else if (is_znode && is_vim_backup(h, op)) {
         r->type = RULING_PRETEND_BACKUP;

@@ -1,28 +1,34 @@
 /* The kernel ends some changes by itself after their lookup, which is then the only chance to log a reason. */
+#include <errno.h>
 #include "fs/fuse/callers/rule.h"
 
-/* rm looks a name up several times. */
-void rule_failed_removal(struct history *h, struct operation *op, struct ruling *r)
+/* One call can look a name up several times. But a shell is one process for many commands, and each needs its line. */
+static bool is_new_failure(struct history *h, struct operation *op)
 {
-    if (!operation_is_by(op, PROGRAM_REMOVER) || history_find(h, op, OPERATION_FAILED_LOOKUP, op->file.path))
+    enum { SAME_CALL_MS = 200 };
+    const struct history_entry *logged = history_find(h, op, OPERATION_FAILED_LOOKUP, op->file.path);
+    if (logged && (operation_runs(op, PROGRAM_REMOVER) || history_age_ms(h, logged) < SAME_CALL_MS))
+        return false;
+    history_add(h, op, OPERATION_FAILED_LOOKUP, op->file.path);
+    return true;
+}
+
+/* A missing name is news only to a remover. Any other failure gets a line, because a lookup does not tell whether a
+ * change was to follow. The terminal shows it only for the programs that do nothing but change the tree. */
+void rule_failed_lookup(struct history *h, struct operation *op, struct ruling *r)
+{
+    bool removes = operation_runs(op, PROGRAM_REMOVER);
+    if ((op->err == ENOENT && !removes) || !is_new_failure(h, op))
         return;
-    history_add(h, op, OPERATION_FAILED_LOOKUP, op->file.path)->is_lasting = true;
-    r->err = op->err;
     r->reason = g_strdup(op->why);
+    r->is_quiet = !removes && !operation_runs(op, PROGRAM_MKDIR);
 }
 
 /* The line is a warning, because the call may be creating a name inside the directory, and may succeed. */
 void rule_failed_creation(struct history *h, struct operation *op, struct ruling *r)
 {
-    /* One call can look a name up twice. But a shell is one process for many commands, and each needs its line. */
-    enum { SAME_CALL_MS = 200 };
-    if (!op->why)
-        return;
-    const struct history_entry *logged = history_find(h, op, OPERATION_FAILED_LOOKUP, op->file.path);
-    if ((logged && history_age_ms(h, logged) < SAME_CALL_MS) || !operation_may_create(op))
-        return;
-    history_add(h, op, OPERATION_FAILED_LOOKUP, op->file.path);
-    r->reason = g_strdup(op->why);
+    if (op->why && operation_runs(op, PROGRAM_MKDIR) && is_new_failure(h, op))
+        r->reason = g_strdup(op->why);
 }
 
 /* `mkdir -p MARKER/x` does not find the marker that it has made, and says that it could not create it. */

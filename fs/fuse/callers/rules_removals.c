@@ -13,8 +13,7 @@ void rule_tidying_by_git(struct history *h, struct operation *op, struct ruling 
     if (!policy->guard || !operation_is_in_tree(op) || !operation_is_on(op, PATH_PERMANENT) ||
             g_strv_contains(policy->sentinels, op->file.path))
         return;
-    enum git_command command = history_command(h, op)->git;
-    if (command == GIT_PATCH || command == GIT_CHECKOUT)
+    if (history_command(h, op)->is_git_update)
         ruling_refuse(r, EPERM, NULL);
 }
 
@@ -44,14 +43,14 @@ static bool removes_root_in_name_order(struct history *h, struct operation *op)
     return operation_is_by(op, PROGRAM_RM) && names_whole_root(op->mount, history_command(h, op)->names);
 }
 
-/* Other permanent files do not count: tar removes each file that it replaces. */
-static bool shows_recursion(const struct operation *op)
+/* Other permanent files do not count, and nor does a copier, which removes each file that it replaces. */
+static bool shows_recursion(struct operation *op)
 {
     if (op->file.type != OPERAND_ZNODE)
         return false;
     if (op->file.is_directory)
         return operation_is_on(op, PATH_PERMANENT);
-    return g_strv_contains(op->mount->policy->sentinels, op->file.path);
+    return g_strv_contains(op->mount->policy->sentinels, op->file.path) && !operation_runs(op, PROGRAM_COPIER);
 }
 
 void rule_recursive_removal(struct history *h, struct operation *op, struct ruling *r)

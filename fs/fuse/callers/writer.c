@@ -24,7 +24,6 @@ bool writer_is_vim(const struct edit *e)
 static void note_writer(fuse_req_t req, struct handle *h)
 {
     h->writer = notices_requester(mount_of(req)->config.notices);
-    h->is_redirection = h->was_flushed && !(h->flags & O_EXCL);
     h->can_ask = writer_can_be_asked(mount_of(req), fuse_req_ctx(req)->pid);
 }
 

@@ -5,7 +5,6 @@
 #include "fs/base/clock.h"
 #include "fs/base/terminal.h"
 #include "fs/fuse/caller.h"
-#include "fs/fuse/callers/edits.h"
 #include "fs/fuse/callers/writer.h"
 #include "fs/fuse/notify.h"
 #include "fs/fuse/terminal/notices.h"
@@ -74,7 +73,6 @@ static struct waiting *begin_wait(struct prompts *p, struct edit *e, struct prom
             .prompt = prompt,
             .expires_ms = boot_time_ms() + prompt->minutes * INT64_C(60000),
             .locked = find_locked(e)};
-    callers_count_question(e, 1);
     notifier_avoid(e->mount->notifier, w->locked);
     settle_release(e->mount->settle, settle_background(e->gen));
     return w;
@@ -83,7 +81,6 @@ static struct waiting *begin_wait(struct prompts *p, struct edit *e, struct prom
 static struct edit *end_wait(struct waiting *w)
 {
     struct edit *e = w->edit;
-    callers_count_question(e, -1);
     e->gen = settle_hold_background_now(e->mount->settle);
     notifier_allow(e->mount->notifier, w->locked, e->gen);
     if (w->prompt)

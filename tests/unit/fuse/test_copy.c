@@ -94,20 +94,11 @@ static void test_lookups(void **state)
 {
     const pid_t gone = 1 << 30; /* /proc knows nothing of it: its first lookup may be for making */
     uint64_t d = make_as(getpid(), "d"), e = make_as(gone, "e"), f = make_as(0, "f");
-    assert_true(sees(getpid(), d, "a.kept.json")); /* this process is in no call that makes anything */
+    assert_true(sees(getpid(), d, "a.kept.json")); /* this process is no copier */
     assert_true(sees(getpid(), e, "a.kept.json"));
     assert_false(sees(gone, e, "a.kept.json"));
     assert_true(sees(gone, e, "a.kept.json"));
     assert_true(sees(0, f, "a.kept.json")); /* in another PID namespace all processes are 0 */
-}
-
-/* Python's copytree sets the times of a file by its name. test_lookups shows that an unwritten file is hidden once. */
-static void test_written_file_is_found_without_proc(void **state)
-{
-    const pid_t gone = 1 << 30;
-    uint64_t d = make_as(gone, "d");
-    assert_int_equal(sh_write(k, "/d/a.kept.json", COPY), 0);
-    assert_true(sees(gone, d, "a.kept.json"));
 }
 
 /* `cp -r` creates exclusively what it has to make. */
@@ -181,7 +172,6 @@ int main(void)
             TEST(test_the_cluster_is_quicker),
             TEST(test_for_others_the_name_is_taken),
             TEST(test_lookups),
-            TEST(test_written_file_is_found_without_proc),
             TEST(test_exclusive_creation),
             TEST(test_a_value_that_is_a_copy),
             TEST(test_private_files),
