@@ -183,7 +183,7 @@ static int open_cluster(struct app *a, char **why)
             .confirm = o->confirm,
             .adopt = o->adopt,
             .raw = o->raw,
-            .autocreate = o->autocreate || !(o->noautocreate || o->adopt),
+            .autocreate = !o->noautocreate && !o->adopt,
             .client = a->client,
             .notify = o->notify,
             .waits = o->wait,

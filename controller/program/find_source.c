@@ -70,7 +70,7 @@ int find_source(const struct options *o, struct source *ret, char **ret_why)
             .read_only = o->read_only,
             .write = o->write,
             .adopt = o->adopt,
-            .autocreate = o->autocreate || o->noautocreate,
+            .noautocreate = o->noautocreate,
             .raw = o->raw,
             .broker_files = o->broker_files->len > 0,
             .broker_paths = o->broker_files,

@@ -51,7 +51,6 @@ static const char other_options[] =
         "      noguard            turn off the guards against accidents\n"
         "      notify             notify hosted brokers of each config change\n"
         "      noautocreate       hosted brokers create no topics that clients ask for\n"
-        "      autocreate         obey auto.create.topics.enable (default, unless adopt)\n"
         "      raw                exact znode bytes, without validation\n"
         "      adopt              host log dirs that hold messages\n"
         "      uid=USER           file owner (default: the mounting user)\n"

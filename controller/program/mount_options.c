@@ -33,8 +33,8 @@ static bool in_list(const char *const *list, const char *name)
 
 /* These options are accepted and ignored, because most concern only mount(8) and fstab(5). `mount -t fuse.kafkafs` asks
  * for `dev`, `suid` and `exec`, which are never granted. */
-static const char *const ignored[] = {"rw", "norepair", "dev", "suid", "exec", "nodev", "nosuid", "noexec", "auto",
-        "noauto", "user", "nouser", "users", "owner", "group", "defaults", "_netdev", "nofail", "default_permissions",
+static const char *const ignored[] = {"rw", "dev", "suid", "exec", "nodev", "nosuid", "noexec", "auto", "noauto",
+        "user", "nouser", "users", "owner", "group", "defaults", "_netdev", "nofail", "default_permissions",
         /* znodes have no time of access */
         "atime", "noatime", "diratime", "nodiratime", "relatime", "norelatime", "strictatime", "nostrictatime",
         "lazytime", "nolazytime", NULL};
@@ -190,7 +190,7 @@ static bool set_confirm(struct options *o, const char *value)
 static bool set_wait(struct options *o, const char *value)
 {
     o->wait = strcmp(value, "none") != 0;
-    return !o->wait || strcmp(value, "strict") == 0;
+    return !o->wait;
 }
 
 /* The next three tables list the options of kafkafs itself. Only those in `values` take a value. */
@@ -204,7 +204,7 @@ static const struct {
         {"adopt", offsetof(struct options, adopt)},
         {"notify", offsetof(struct options, notify)},
         {"quiet", offsetof(struct options, quiet)},
-        {"wait", offsetof(struct options, wait)},
+        {"noautocreate", offsetof(struct options, noautocreate)},
 };
 static const struct {
     const char *name;
@@ -220,7 +220,7 @@ static const struct {
 } values[] = {
         {"config_change_expiry=", set_expiry, "a number of seconds"},
         {"confirm=", set_confirm, "confirm or confirm=all"},
-        {"wait=", set_wait, "strict or none"},
+        {"wait=", set_wait, "none"},
         {"ignore=", set_ignore, "a file"},
         {"max_lag=", set_max_lag, "a number of seconds"},
         {"listen=", set_listen, "an IP address, or none"},
@@ -248,11 +248,6 @@ int parse_mount_option(struct options *o, const char *option, char **ret_why)
             o->guard = guards[i].guard;
             return 0;
         }
-    if (strcmp(option, "autocreate") == 0 || strcmp(option, "noautocreate") == 0) {
-        o->noautocreate = g_str_has_prefix(option, "no");
-        o->autocreate = !o->noautocreate;
-        return 0;
-    }
     if (strcmp(option, "confirm") == 0) {
         o->confirm = MAX(o->confirm, CONFIRM_LOSSES);
         return 0;

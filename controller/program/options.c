@@ -184,9 +184,9 @@ static int parse_option(struct options *o, int c, const char *argument, const ch
         o->json = true;
         return 0;
     case OPT_WAIT:
-        if (pass_on(o, "wait", argument, NULL) == 0)
+        if (argument && pass_on(o, "wait", argument, NULL) == 0)
             return 0;
-        return explain(-EINVAL, ret_why, "--wait=%s: expected strict or none", argument);
+        return explain(-EINVAL, ret_why, "--wait takes only =none: changes wait by default");
     case OPT_WITH_OFFSETS:
         o->with_offsets = true;
         return 0;

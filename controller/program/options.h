@@ -46,7 +46,7 @@ struct options {
     const char *base;       /* of argv, or NULL */
     char **operands;        /* of argv, up to its NULL: the paths of --cat, or the command of --run */
     const char *name;       /* of argv: what people call the cluster; NULL: not given */
-    bool foreground, read_only, raw, adopt, autocreate, noautocreate, notify, quiet, wait;
+    bool foreground, read_only, raw, adopt, noautocreate, notify, quiet, wait;
     bool write;               /* -o write: a running cluster may be changed */
     const char *zk_tls_file;  /* of argv, or NULL */
     const char *zk_auth_file; /* of argv, or NULL */

@@ -38,8 +38,8 @@ int source_find(const struct source_options *o, struct source *ret, char **ret_w
     ret->cluster_dir = ret->kind.hosted_brokers ? ret->name : NULL;
     if (!ret->kind.polled && (o->cluster_id || o->refresh_ms >= 0))
         return explain(-EINVAL, ret_why, "-o %s applies only to kafka://", o->cluster_id ? "cluster_id" : "refresh");
-    if (o->autocreate && !ret->kind.is_cluster_dir)
-        return explain(-EINVAL, ret_why, "-o autocreate and -o noautocreate apply only to a cluster directory");
+    if (o->noautocreate && !ret->kind.is_cluster_dir)
+        return explain(-EINVAL, ret_why, "-o noautocreate applies only to a cluster directory");
     if (o->chroot && !may_have_chroots(ret))
         return explain(-EINVAL, ret_why,
                 "--chroot applies only to saved ZooKeeper data, dumps and cluster directories; for a running ensemble, "

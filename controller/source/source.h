@@ -23,11 +23,11 @@ struct source_options {
     const char *source; /* as typed */
     enum source_use use;
     bool read_only, write, adopt, raw; /* -o */
-    bool autocreate;                   /* -o autocreate or -o noautocreate */
-    bool broker_files;                 /* -b */
-    bool brokers;                      /* --brokers */
-    const GPtrArray *broker_paths;     /* char *, those of -b */
-    const char *chroot;                /* a valid znode path */
+    bool noautocreate;
+    bool broker_files;             /* -b */
+    bool brokers;                  /* --brokers */
+    const GPtrArray *broker_paths; /* char *, those of -b */
+    const char *chroot;            /* a valid znode path */
     const char *zk_tls_file, *zk_auth_file, *command_config, *listener, *token_command, *cluster_id;
     const struct detour *detour;
     int64_t refresh_ms; /* -1: not given */

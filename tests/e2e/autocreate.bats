@@ -43,7 +43,7 @@ creations() { sed -n 's/.* \(broker . auto-created .*\) at 127.0.0.1 port [0-9]*
 
 @test "control: with -o noautocreate, no topic is created" {
     new_cluster auto.create.topics.enable=true
-    start -o autocreate,noautocreate
+    start -o noautocreate
     is "$(ask 1 t) $(client 1 'print(*ask(connect(), 1, ["t"]))') $(topics)" "$UNKNOWN $UNKNOWN "
 }
 
@@ -127,23 +127,15 @@ print({code for codes in responses for code in codes} - {0})"
     grep 'EIO /brokers/topics/t: broker 1 cannot create this topic for client "app"' .state/errors
 }
 
-@test "with -o adopt, a client creates a topic only if the mount has -o listen and -o autocreate" {
-    for options in adopt,autocreate adopt,listen=127.0.0.1; do
-        start -o "$options"
-        is "$(ask 1 t) $(topics)" "$UNKNOWN "
-        cd /
-        stop_kafkafs
-    done
-    start -o autocreate,adopt,listen=127.0.0.1
-    is "$(ask 1 t) $(topics)" "$NO_LEADER t"
+@test "with -o adopt, a client creates no topic" {
+    start -o adopt,listen=127.0.0.1
+    is "$(ask 1 t) $(topics)" "$UNKNOWN "
 }
 
-@test "the options apply only to a cluster directory" {
+@test "the option applies only to a cluster directory" {
     start
     mkdir "$W/second"
-    for option in autocreate noautocreate; do
-        refused 'apply only to a cluster directory' "$KAFKAFS" -o "$option" "kafka://$(<.state/bootstrap)" "$W/second"
-    done
+    refused 'applies only to a cluster directory' "$KAFKAFS" -o noautocreate "kafka://$(<.state/bootstrap)" "$W/second"
 }
 
 @test "a kafka:// mount creates no topic that it looks for" {

@@ -21,11 +21,6 @@ repair() {
     settle
 }
 
-@test "-o norepair is accepted, and changes nothing" {
-    start_kafkafs -o norepair,adopt
-    is "$(broker_state 1)" running
-}
-
 # ---- a removed marker ----
 
 @test "a deletion goes on without its marker, is named, and ends when the broker returns" {

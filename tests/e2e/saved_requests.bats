@@ -40,7 +40,7 @@ copies() {
 # bats test_tags=kernel
 @test "cp, tar, rsync and unzip copy a saved tree without its markers and useless requests" {
     local option
-    for option in --wait=strict --wait=none; do
+    for option in '' --wait=none; do
         remount_with $option
         copies 'cp -r "$0/." . && cat .state/settled'
         copies 'cp -a "$0/." . && cat .state/settled'

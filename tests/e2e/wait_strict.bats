@@ -134,7 +134,11 @@ only_real_requests_pass() {
     is "$(<.state/settled)" "$zxid" 'the last zxid'
 }
 
-@test "a mistyped value of the option is refused" {
-    refused 'expected strict or none' "$KAFKAFS" --wait=strikt "$C" "$M"
-    refused 'expected strict or none' "$KAFKAFS" -o wait= "$C" "$M"
+@test "the words that named the defaults are refused" {
+    refused 'takes only =none' "$KAFKAFS" --wait "$C" "$M"
+    refused 'takes only =none' "$KAFKAFS" --wait=strict "$C" "$M"
+    refused 'expected none' "$KAFKAFS" -o wait=strict "$C" "$M"
+    for option in wait norepair autocreate; do
+        refused "unknown option -o $option" "$KAFKAFS" -o $option "$C" "$M"
+    done
 }

@@ -19,7 +19,7 @@ kafkafs_start() {
         elif [[ $1 == --user=* ]]; then
             _kafkafs_check_user "${1#*=}" || return
             users+=("${1#*=}")
-        elif [[ $1 =~ ^--wait(=strict|=none)?$ ]]; then
+        elif [ "$1" = --wait=none ]; then
             mounting+=("$1")
         elif [[ $1 == [!-]*=* ]]; then
             settings+=("$1")
