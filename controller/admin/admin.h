@@ -17,8 +17,8 @@
  *   names the changes for which an old Kafka needs zk://.
  *
  * Every operation fills in a zeroed struct plan (fs/tree/policy.h) with a refusal, a transaction, or nothing to do. It
- * borrows its arguments. Without `as_live` it does no I/O, unless its comment says so. With `as_live` it
- * waits for brokers. With `strict`, a deletion can also wait for them.
+ * borrows its arguments. Without any of its `decisions` it does no I/O, unless its comment says so. With them it
+ * waits for brokers. A strict deletion (write.h) can also wait for them.
  *
  * The comments in this directory use these words:
  *
@@ -32,6 +32,7 @@
  *   to add it to this comparison. A term is a bound fact with its name.
  */
 #include "controller/admin/confirm/review.h"
+#include "controller/admin/decisions.h"
 #include "controller/admin/topic_index.h"
 #include "controller/config/config_edit.h"
 #include "controller/kafka/acl.h"
@@ -55,18 +56,13 @@ struct admin {
     uint64_t (*memory_limit)(void);      /* fs/base/memory_limit.h; NULL unless brokers are hosted */
     struct journal *events, *errors;     /* `.state/events` and `.state/errors` */
     struct faults *faults;               /* faults/faults.h; NULL unless brokers are hosted */
-    struct undo_script *undo;            /* NULL without `as_live` */
+    struct undo_script *undo;            /* NULL without decisions.records_undo */
     struct mover *mover;                 /* reassign/mover/mover.h; NULL only in tests */
     struct bare_topics *bare_topics;     /* topics/bare_topics.h; NULL only in tests */
-    struct last_reads *last_reads;       /* last_reads.h; NULL without `as_live` */
+    struct last_reads *last_reads;       /* last_reads.h; NULL without decisions.warns */
     struct awaited_deletions *deletions; /* topics/awaited_deletions.h; NULL with --wait=none */
-    /* Whether to refuse what would have no effect. That is so on every source, except for the requests of Kafka's
-     * clients, which Kafka would carry out, and for the values of a saved tree (namespace/actions.c). */
-    bool strict;
-    /* Whether to treat writes as on a live cluster: to warn of their risks, notify the brokers, and record them
-     * (record.h). On a hosted cluster, that needs -o guard or -o confirm. */
-    bool as_live;
-    bool guard; /* refuse writes that look like harmful accidents; only with `as_live` */
+    struct decisions decisions;
+    bool guard; /* refuse writes that look like harmful accidents; only with all decisions */
 
     /* -o confirm (confirm/confirm.h) */
     enum confirm_mode confirm;

@@ -1,7 +1,7 @@
 #pragma once
 /* The audit record of one change: lines in `.state/events` and the system log, and steps in `.state/undo`. Only a mount
- * with admin.as_live keeps records. A record is written when the operation and its transaction have ended, unless
- * nothing can have changed. */
+ * with decisions.records_undo keeps records. A record is written when the operation and its transaction have ended,
+ * unless nothing can have changed. */
 #include "controller/admin/admin.h"
 #include "controller/admin/undo_script.h"
 

@@ -74,7 +74,7 @@ static const struct operation_way *run_first_steps(
         run_review_steps(a, type, way, op, plan);
     if (plan->type != PLAN_TXN)
         return NULL;
-    if (a->as_live) {
+    if (a->decisions.records_undo) {
         record_begin(a, plan);
         type->undo(a, op, plan);
     }
@@ -108,7 +108,7 @@ static void run_steps(const struct admin *a, const struct operation *type, void 
         return;
     g_autofree char *warnings = g_strdup(plan->reason);
     way->execute(a, op, plan);
-    if (!a->as_live)
+    if (!a->decisions.records_undo)
         return;
     if (plan->type != PLAN_TXN)
         note_failure(a, type, op, warnings, plan);

@@ -27,7 +27,7 @@ struct operation {
     operation_step *review;
     /* The steps in `znodes` add to the plan's transaction. Those in `requests` send requests to brokers (writer.h). */
     struct operation_way znodes, requests;
-    /* Records how to undo the change (undo.h), only with admin.as_live. It runs before `execute`, and again if
+    /* Records how to undo the change (undo.h), only with decisions.records_undo. It runs before `execute`, and again if
      * `execute` is known to have applied only a part. It is required. */
     operation_step *undo;
     bool in_brokers; /* brokers store the data, not ZooKeeper, so `requests` is used on zk:// too */

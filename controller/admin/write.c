@@ -7,7 +7,11 @@ struct admin write_begin(
         const struct admin *shared, struct write_context *w, const struct request *request, struct review *review)
 {
     struct admin a = *shared;
-    *w = (struct write_context){.request = request, .query = &w->own_query, .review = review, .is_guarded = a.guard};
+    *w = (struct write_context){.request = request,
+            .query = &w->own_query,
+            .review = review,
+            .is_strict = request != NULL,
+            .is_guarded = a.guard};
     query_init(w->query, a.readers, request && request->path ? request->path : "/");
     w->query->quiet = true; /* failures are reported through the plan */
     if (request && admin_kind(&a).polled)
@@ -20,7 +24,7 @@ struct admin write_begin_step(const struct admin *shared, struct write_context *
 {
     struct admin a = write_begin(shared, w, NULL, NULL);
     a.guard = false;
-    w->is_step = w->has_prepared = w->query->has_fresh_tree = true;
+    w->is_step = w->is_strict = w->has_prepared = w->query->has_fresh_tree = true;
     return a;
 }
 

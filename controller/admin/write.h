@@ -8,14 +8,17 @@ struct write_context {
     const struct request *request; /* the file operation; NULL for a client of the hosted brokers */
     struct query *query;           /* the write's deadline, and what it has read so far */
     struct review *review;         /* NULL if the write cannot be held */
-    GArray *started;          /* struct reassignment_entry: the moves that the transaction starts; NULL if not known */
-    bool has_prepared;        /* the write's connections are already being opened, or need not be */
-    bool has_notifications;   /* an operation has already added its config change notifications to the transaction */
-    unsigned deletion_pauses; /* how often the write has slept until a deleted topic's name is free */
-    int64_t throttled_ms;     /* until when the controller mutation quota delays requests, or 0 if it never has */
-    bool is_step;             /* the write is a step of --diff or --apply, and does not wait to see its change */
-    bool is_guarded;          /* the user has left the guards on; unlike admin.guard, this also holds for a step */
-    bool has_skipped_validation;   /* the user has been told that Kafka has not validated the write */
+    GArray *started; /* struct reassignment_entry: the moves that the transaction starts; NULL if not known */
+    /* What would have no effect is refused. That is not so for the requests of Kafka's clients, which Kafka would carry
+     * out, or for the values of a saved tree (namespace/actions.c). */
+    bool is_strict;
+    bool has_prepared;           /* the write's connections are already being opened, or need not be */
+    bool has_notifications;      /* an operation has already added its config change notifications to the transaction */
+    unsigned deletion_pauses;    /* how often the write has slept until a deleted topic's name is free */
+    int64_t throttled_ms;        /* until when the controller mutation quota delays requests, or 0 if it never has */
+    bool is_step;                /* the write is a step of --diff or --apply, and does not wait to see its change */
+    bool is_guarded;             /* the user has left the guards on; unlike admin.guard, this also holds for a step */
+    bool has_skipped_validation; /* the user has been told that Kafka has not validated the write */
     struct acl_states *acl_states; /* for a step of --diff: all ACLs before and after its changes; otherwise NULL */
 
     /* These cache results, so that a write of many topics does not compute them again for each topic. */

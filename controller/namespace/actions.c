@@ -133,11 +133,11 @@ static bool refuse_unsupported_field(const struct admin *a, const struct request
     g_autoptr(Bytes) stored = doc ? lookup_data(a->mirror, original ? original : r->path) : NULL;
     if (!doc || !schema_find_unsupported(r->path, doc, stored, &why) || copies_sibling(a->mirror, r->path, r->value))
         return false;
-    if (a->strict)
+    if (a->write->is_strict)
         plan_refuse(ret, EINVAL, "%s", why);
     else
         plan_warn(ret, "%s", why);
-    return a->strict;
+    return a->write->is_strict;
 }
 
 static void plan_clean_write(const struct actions *a, const struct request *r, struct plan *ret)
@@ -187,7 +187,7 @@ static void plan_appended_acls(const struct actions *a, const struct request *r,
         const struct acl_resource *resource, struct plan *ret)
 {
     g_autoptr(Bytes) stored = lookup_data(a->admin.mirror, r->path);
-    bool is_first = !a->admin.as_live && (!stored || stored->len == 0);
+    bool is_first = !a->admin.decisions.writes_like_kafka && (!stored || stored->len == 0);
     g_autoptr(cJSON) doc = is_first ? json_parse_with_nul(clean->value->data, clean->value->len, NULL) : NULL;
     if (!doc) {
         plan_acl_append(&a->admin, r, resource, ret);
@@ -441,17 +441,17 @@ static void plan_for_source(const struct actions *a, const struct request *reque
 /* The requests of a saved tree are old: a delete marker would delete today's topic of that name, and a plan may be for
  * a topic that is gone. Its values were stored once, so a hosted cluster stores them again even if they have no effect.
  */
-static void plan_saved_tree(struct actions *a, const struct request *r, struct plan *ret)
+static void plan_saved_tree(const struct actions *a, const struct request *r, struct plan *ret)
 {
     const char *path = r->new_path ? r->new_path : r->path;
     bool is_marker = marked_topic(path) || (r->value && strcmp(path, "/admin/delete_topics") == 0);
     bool is_request = path_has(path, PATH_REQUEST);
-    a->admin.strict = is_request || a->admin.as_live;
+    a->admin.write->is_strict = is_request || a->admin.decisions.applies_live_rules;
     if (is_marker)
         plan_refuse(ret, EPERM, "a saved delete marker starts no deletion; to start one, use mkdir");
     else
         plan_for_source(a, r, ret);
-    if (is_marker || (is_request && !a->admin.as_live && ret->type == PLAN_REFUSE)) {
+    if (is_marker || (is_request && !a->admin.decisions.applies_live_rules && ret->type == PLAN_REFUSE)) {
         plan_refuse(ret, 0, "not copied: %s", ret->reason ? ret->reason : g_strerror(ret->err));
         ret->type = PLAN_NOTHING;
     }
@@ -490,15 +490,15 @@ void actions_plan_reviewed(
     if (request->context == CONTEXT_STATE)
         plan_state_write(a, request, ret);
     else if (request->in_saved_tree && !a->admin.guard)
-        plan_saved_tree(&writing, request, ret);
+        plan_saved_tree(a, request, ret);
     else
         plan_for_source(a, request, ret);
     record_close(request, ret);
-    bool mount_notifies = admin_kind(&a->admin).live ? !request->raw : a->notify || a->admin.as_live;
+    bool mount_notifies = admin_kind(&a->admin).live ? !request->raw : a->admin.decisions.notifies;
     bool adds_notifications = mount_notifies && ret->type == PLAN_TXN && !ret->carried_out && !write.has_notifications;
     if (adds_notifications) {
         notified_topic_warn(&a->admin, request, ret);
-        notifications_add(ret->txn, /* encode= */ a->admin.as_live);
+        notifications_add(ret->txn, /* encode= */ a->admin.decisions.writes_like_kafka);
     }
     mover_join(&a->admin, ret);
     bare_topics_follow_plan(a->admin.bare_topics, request, ret);

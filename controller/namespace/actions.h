@@ -12,7 +12,6 @@
 struct actions {
     struct admin admin;
     struct controller_port controller;
-    bool notify; /* -o notify */
 };
 
 void actions_plan(const struct actions *a, const struct request *request, struct plan *ret);

@@ -185,7 +185,7 @@ bool plan_acls(const struct actions *a, const struct request *r, cJSON *doc, str
     struct acl_resource resource;
     acl_resource_of(r->path, &resource);
     g_autoptr(GArray) acls = acls_decode(stored);
-    if (!a->admin.as_live)
+    if (!a->admin.decisions.writes_like_kafka)
         return admin_refuse_new_acls(&a->admin, &resource, acls, ret);
     admin_alter_acls(&a->admin, &(struct alter_acls){resource, .add = acls, .replace = true}, ret);
     return true;

@@ -78,7 +78,7 @@ bool plan_copied(const struct actions *a, const struct request *r, struct plan *
     bool ephemeral = row->flags & PATH_EPHEMERAL;
     if (present || ephemeral)
         leave_out(r->value, present, ret);
-    else if (!exists && a->admin.as_live && path_matches(path, STATE))
+    else if (!exists && a->admin.decisions.applies_live_rules && path_matches(path, STATE))
         ret->type = PLAN_NOTHING; /* the controller will create it */
     else if (!exists)
         take_over(a, path, r->value, ret);

@@ -95,7 +95,7 @@ void live_rules_refuse_no_effect(const struct admin *a, struct plan *plan)
         const struct op *op = &plan->txn->ops[i];
         int err;
         g_autofree char *why = op->type == OP_CHECK || is_removal(op) ? NULL : why_no_effect(a, op, &err);
-        if (why && a->strict)
+        if (why && a->write->is_strict)
             plan_refuse(plan, err, "%s%s", err == EPERM ? "refused without -o raw: " : "", why);
         else if (why)
             plan_warn(plan, "%s", why);

@@ -205,6 +205,6 @@ void plain_edit_review(const struct admin *a, bool raw, struct plan *plan)
             .undo = undo};
     if (!raw && !plan->reviewed && !admin_kind(a).polled) /* kafka:// refuses nearly all plain edits. */
         live_rules_refuse_no_effect(a, plan);
-    if (a->as_live && plan->type == PLAN_TXN && !plan->reviewed)
+    if (a->decisions.applies_live_rules && plan->type == PLAN_TXN && !plan->reviewed)
         admin_run(a, &type, &raw, plan);
 }

@@ -63,7 +63,7 @@ static struct path_traits describe(void *ctx, const char *path)
         flags |= PATH_SETTINGS;
     if (row->operations.remove == plan_cancellation)
         flags |= PATH_CANCELS;
-    if (!a->as_live)
+    if (!a->decisions.applies_live_rules)
         flags &= ~PATH_ENTITY;
     if (row->area != AREA_NONE) /* Even on a hosted cluster, a check can ask the brokers' thread. */
         flags |= PATH_BLOCKS;
@@ -219,7 +219,7 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
             .ctx = p,
             .guard = config->guard,
             .guards_moves = config->guards_moves,
-            .asks_recursion = config->as_live,
+            .asks_recursion = config->decisions.applies_live_rules,
             .sentinels = sentinels,
             .describe = describe,
             .name_in_use = names_topic,
@@ -253,11 +253,9 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
                     .events = config->events,
                     .errors = config->errors,
                     .faults = config->faults,
-                    .undo = config->as_live ? undo_script_new(UNDO_BYTES) : NULL,
-                    .as_live = config->as_live,
-                    .strict = true,
+                    .undo = config->decisions.records_undo ? undo_script_new(UNDO_BYTES) : NULL,
+                    .decisions = config->decisions,
                     .guard = config->guard},
-            .notify = config->notify,
             .controller = config->controller,
     };
     p->actions.admin.mover = mover_new(
@@ -267,7 +265,7 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
         p->table.backed_dirs.tree = "/brokers/topics";
         p->table.backed_dirs.state = "/.state/topics";
     }
-    if (config->as_live && kind.writable) {
+    if (config->decisions.warns && kind.writable) {
         p->actions.admin.last_reads = last_reads_new(config->mirror, boot_time_ms);
         if (kind.polled)
             p->table.data_was_read = data_was_read;

@@ -12,6 +12,7 @@
  *   plain_edit.c   those writes as an operation, with their undo
  *   copied.c       what a copy of a tree means for nodes that the cluster keeps by itself
  */
+#include "controller/admin/decisions.h"
 #include "controller/admin/executor.h"
 #include "controller/state/health_options.h"
 #include "fs/base/journal.h"
@@ -29,13 +30,12 @@ struct kafka_policy_config {
     struct settle *settle;
     void (*covered)(void *ctx, const struct commit *commit);
     void *ctx;
-    bool as_live;              /* as in struct admin */
-    bool guard;                /* accidents are refused; only with `as_live` */
+    struct decisions decisions;
+    bool guard;                /* accidents are refused; only with all decisions */
     bool guards_moves;         /* as in struct policy */
-    enum confirm_mode confirm; /* only with `as_live` */
+    enum confirm_mode confirm; /* only with all decisions */
     struct health_options health;
-    bool waits;  /* false with --wait=none */
-    bool notify; /* -o notify: notifications.h */
+    bool waits; /* false with --wait=none */
 };
 /* The table is owned by the result; free with kafka_policy_free(). */
 struct policy *kafka_policy_new(const struct kafka_policy_config *config);

@@ -64,7 +64,7 @@ static void plan_first_value(
 static void plan_moves(const struct actions *a, const GArray *moves, struct plan *ret)
 {
     struct plan more = {0};
-    if (a->admin.as_live && mirror_exists(a->admin.mirror, REASSIGN_PARTITIONS))
+    if (a->admin.decisions.applies_live_rules && mirror_exists(a->admin.mirror, REASSIGN_PARTITIONS))
         plan_refuse(&more, EBUSY,
                 "the copy would change replicas while a reassignment is in progress: use admin/reassign_partitions");
     else
@@ -260,7 +260,8 @@ void plan_new_partition(const struct actions *a, const struct request *r, struct
         plan_refuse(ret, EBUSY, "topic %s is being deleted%s", topic, topic_deletion_advice(&a->admin));
     else if (old && path_number(path_name(r->path), &number)) {
         bool made = r->context == CONTEXT_COPY && plan_copied_directory(a, r, old, number, ret);
-        if (r->context != CONTEXT_COPY && !a->admin.as_live && topic_assignment_find(old, number)) {
+        if (r->context != CONTEXT_COPY && !a->admin.decisions.applies_live_rules &&
+                topic_assignment_find(old, number)) {
             plan_default(a->admin.mirror, r, ret); /* A repair restores the znode of an assigned partition. */
             made = true;
         }

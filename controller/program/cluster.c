@@ -134,11 +134,10 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
             .settle = config->settle,
             .covered = config->covered,
             .ctx = config->ctx,
-            .as_live = config->as_live,
+            .decisions = config->decisions,
             .guards_moves = config->guards_moves,
             .guard = config->guard,
             .confirm = config->confirm,
-            .notify = config->notify,
             .waits = config->waits,
             .health = config->health,
     });

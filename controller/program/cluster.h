@@ -2,6 +2,7 @@
 /* A whole cluster in this process: controller thread, engine and namespace policy, made from a cluster directory or a
  * list of broker files. app.c wires it between store and mount. */
 #include "controller/admin/confirm/review.h"
+#include "controller/admin/decisions.h"
 #include "controller/kafka/ports.h"
 #include "controller/state/health_options.h"
 #include "fs/base/journal.h"
@@ -28,7 +29,8 @@ struct cluster_config {
     struct source_port source;
     const struct executor *executor; /* these two as in struct source */
     struct poller *poller;
-    bool as_live, guard, guards_moves; /* controller/namespace/policy.h */
+    struct decisions decisions;
+    bool guard, guards_moves; /* controller/namespace/policy.h */
     enum confirm_mode confirm;
     bool adopt; /* host log dirs that hold messages */
     bool raw;
@@ -37,8 +39,7 @@ struct cluster_config {
      * those that there are run here. */
     struct client *client;
     struct health_options health;
-    bool waits;  /* false with --wait=none */
-    bool notify; /* a changed configuration is in force at once */
+    bool waits; /* false with --wait=none */
     /* Gets the result of each mirror_cover(), on any thread. */
     void (*covered)(void *ctx, const struct commit *commit);
     void *ctx;

@@ -91,7 +91,8 @@ int server_start(struct server *s, const struct admin *admin, const struct broke
 {
     s->admin = *admin;
     /* a request is explicit, and Kafka would carry it out */
-    s->admin.as_live = s->admin.guard = s->admin.strict = false;
+    s->admin.decisions = (struct decisions){0};
+    s->admin.guard = false;
     s->brokers = *brokers;
     s->controller = *controller;
     return network_start(s->network);

@@ -54,7 +54,7 @@ bool admin_refuse_new_acls(const struct admin *a, const struct acl_resource *r, 
             plan_refuse(plan, EINVAL, "invalid name for the cluster resource: use kafka-acl/Cluster/kafka-cluster");
             return true;
         }
-        if (a->strict && !acls_contain(of_original, acl) && acl_refuse_new_entry(a, acl, plan))
+        if (a->write->is_strict && !acls_contain(of_original, acl) && acl_refuse_new_entry(a, acl, plan))
             return true;
     }
     return false;

@@ -311,7 +311,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         check_single_entry_changes(u, plan);
     else if (!u->node.exists && u->after->len == 0)
         plan->type = PLAN_NOTHING;
-    if (!(a->as_live || u->op->expected) || u->op->temporary || plan->type != PLAN_TXN)
+    if (!(a->decisions.warns || u->op->expected) || u->op->temporary || plan->type != PLAN_TXN)
         return;
     const struct acl_file_change change = change_of(u);
     if (u->op->expected || a->write->review)
@@ -374,7 +374,7 @@ static void put_znodes(const struct admin *a, void *state, struct plan *plan)
         plan->result_op = znode_put(plan->txn, u->path, acls_encode(&a->dialect, u->after), seen);
     else
         txn_expect(plan->txn, txn_delete(plan->txn, u->path, -1), seen);
-    if (znode_create_parents(a->mirror, prefix, plan) && a->as_live && !hosts_authorizer(a))
+    if (znode_create_parents(a->mirror, prefix, plan) && a->decisions.warns && !hosts_authorizer(a))
         plan_warn(plan, "no broker watches for ACL changes; they apply when brokers start with an authorizer");
     txn_create(plan->txn, prefix, notification, CREATE_SEQUENTIAL);
 }

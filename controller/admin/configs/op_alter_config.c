@@ -88,7 +88,7 @@ static void merge_edits(const struct admin *a, struct entity_update *u, struct p
 {
     const struct alter_config *op = u->op;
     char *why = NULL;
-    int err = a->strict && config_edits_set_keys(op->edits) ? check_name_encoding(a, op->path, &why) : 0;
+    int err = a->write->is_strict && config_edits_set_keys(op->edits) ? check_name_encoding(a, op->path, &why) : 0;
     if (err == 0)
         err = -config_entity_parse(&a->dialect, op->path + strlen("/config/"), &u->entity, &why);
     if (err == 0)
@@ -112,7 +112,7 @@ static void merge_edits(const struct admin *a, struct entity_update *u, struct p
     if (u->entity.kind == ENTITY_USER)
         warn_of_unusable_password(u, plan);
     config_warn_of_name(a, u, plan);
-    g_autoptr(GPtrArray) keys = a->as_live ? config_changed_keys(u->before, u->after) : NULL;
+    g_autoptr(GPtrArray) keys = a->decisions.warns ? config_changed_keys(u->before, u->after) : NULL;
     for (guint i = 0; keys && i < keys->len; i++) {
         const char *key = keys->pdata[i], *value = g_hash_table_lookup(u->after, key);
         if (value && !writer_refuse_overlong(key, "a key", plan))
@@ -317,10 +317,10 @@ void config_check_for_znodes(const struct admin *a, void *state, struct plan *pl
     int err = config_check(&u->entity, u->before, u->after, &why);
     if (err == 0)
         err = encode_value(a, u, &why);
-    if (err == 0 && a->strict)
+    if (err == 0 && a->write->is_strict)
         err = check_passwords(a, u, &why);
     /* A value that a running broker rejects can still apply at its next start, so a hosted cluster may store it. */
-    if (err == 0 && a->as_live && !u->is_accepted)
+    if (err == 0 && a->decisions.asks_brokers && !u->is_accepted)
         err = validate_on_brokers(a, u, plan, &why);
     if (err == 0)
         err = hosted_rules_check(a, u, u->op->broker, &why);
@@ -330,7 +330,7 @@ void config_check_for_znodes(const struct admin *a, void *state, struct plan *pl
 
 static void warn_of_missing_topic(const struct admin *a, const struct entity_update *u, struct plan *plan)
 {
-    if (a->as_live && u->value && !bytes_equal(u->value, u->node.now) && u->entity.kind == ENTITY_TOPIC)
+    if (a->decisions.warns && u->value && !bytes_equal(u->value, u->node.now) && u->entity.kind == ENTITY_TOPIC)
         missing_topic_warn(a, u->entity.name, plan);
 }
 
@@ -378,7 +378,7 @@ static void foresee_for_znodes(const struct admin *a, void *state, struct plan *
 void config_put_znode(const struct admin *a, void *state, struct plan *plan)
 {
     const struct entity_update *u = state;
-    bool conditional = a->as_live || u->op->scope == SCOPE_KEYS || u->op->seen;
+    bool conditional = a->decisions.writes_like_kafka || u->op->scope == SCOPE_KEYS || u->op->seen;
     plan->plan_again = conditional;
     config_begin_write(a, state, plan);
     inherited_config_note_write(a, u);

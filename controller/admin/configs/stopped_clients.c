@@ -62,7 +62,7 @@ static int64_t read_minimum(const struct admin *a, const struct entity_update *u
         query_reread(a->write->query, "/config/brokers", NULL);
     if (of_default ? has_own_minimum(a->mirror, leader) : !of_topic && broker != leader)
         return 0;
-    if (value || !a->as_live)
+    if (value || !a->decisions.asks_brokers)
         return number_of(value);
     __attribute__((cleanup(fallback_clear))) struct fallback f;
     fallback_read(a->write->query, config_def_find(config_release(&a->dialect)->topic, MIN_ISR), leader, NULL, &f);
@@ -278,7 +278,8 @@ void warn_of_new_topic_minimum(
     if (topic_assignment_decode(op->assignment, &t, NULL) && t->partitions->len > 0)
         factor = g_array_index(t->partitions, struct partition_assignment, 0).replicas->n;
     /* The brokers' defaults cost a request, so they are read only if the user will see a preview. */
-    bool reads_defaults = a->as_live && op->partitions > 0 && review_is_preview(r) && r->mode == CONFIRM_ALL;
+    bool reads_defaults =
+            a->decisions.asks_brokers && op->partitions > 0 && review_is_preview(r) && r->mode == CONFIRM_ALL;
     if (reads_defaults && minimum == 0)
         minimum = read_default_minimum(a);
     if (reads_defaults && factor == 0 && admin_default_replication_factor(a, &factor, NULL) != 0)

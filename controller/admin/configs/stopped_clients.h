@@ -4,7 +4,8 @@
  * the preview did not show. */
 #include "controller/admin/configs/configs.h"
 
-/* Checks min.insync.replicas, cordoned.log.dirs and max.connections. With admin.as_live it asks the brokers. */
+/* Checks min.insync.replicas, cordoned.log.dirs and max.connections. With decisions.asks_brokers it asks the brokers.
+ */
 void warn_of_stopped_clients(const struct admin *a, const struct entity_update *u, struct plan *plan);
 /* Warns if the config (char* -> char*, or NULL) of a new topic demands more in-sync replicas than the topic will have.
  * For a preview, it also considers the brokers' defaults and the brokers that are down. */

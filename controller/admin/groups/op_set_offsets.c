@@ -61,7 +61,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     if (cleared > 0 && plan->type == PLAN_TXN)
         plan_warn(plan, "the metadata string of %d offset%s was cleared; .state/undo has it", cleared,
                 cleared == 1 ? "" : "s");
-    bool records_undo = a->as_live && c->targets.n > 0 && plan->type == PLAN_TXN;
+    bool records_undo = a->decisions.records_undo && c->targets.n > 0 && plan->type == PLAN_TXN;
     if (records_undo && c->group->members.n > 0)
         plan_warn(plan, "group %s has members, so .state/undo can restore these offsets only after its consumers stop",
                 c->group->name);

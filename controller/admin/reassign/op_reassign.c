@@ -43,7 +43,7 @@ static void add_move(const struct admin *a, struct batch *b, const struct reassi
         g_ptr_array_add(b->facts.missing, e->topic);
     if (!p)
         return;
-    if (a->strict && lookup_topic_is_marked(a->mirror, e->topic) && (target || partition_is_moving(p))) {
+    if (a->write->is_strict && lookup_topic_is_marked(a->mirror, e->topic) && (target || partition_is_moving(p))) {
         plan_refuse(plan, EBUSY,
                 "topic %s is being deleted, so Kafka cannot start or cancel its reassignments. For advice: cat "
                 ".state/check",
@@ -55,7 +55,7 @@ static void add_move(const struct admin *a, struct batch *b, const struct reassi
         return;
     m.target = broker_ids_ref(target ? target : origin);
     m.in_progress = partition_is_moving(p);
-    if (a->as_live && target)
+    if (a->decisions.warns && target)
         note_unregistered_brokers(a, &m, origin, !partition_has_target(p, target), plan);
     g_array_append_val(b->moves, m);
 }
@@ -149,7 +149,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         const struct reassignment_entry *e = &g_array_index(b->entries, struct reassignment_entry, i);
         add_move(a, b, e, cancels ? NULL : e->replicas, plan);
     }
-    if (a->as_live && plan->type == PLAN_TXN) {
+    if (a->decisions.warns && plan->type == PLAN_TXN) {
         g_autoptr(GPtrArray) pings = reassign_ping_keepers(a, b);
         warn_of_few_replicas(a, b, plan);
         reassign_check_defaults(a, b, plan);
@@ -157,7 +157,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         reassign_check_keepers(a, b, pings, plan);
         reassign_check_silent(a, b, plan);
     }
-    if (a->as_live && b->kind == BATCH_PLAN && plan->type == PLAN_TXN)
+    if (a->decisions.warns && b->kind == BATCH_PLAN && plan->type == PLAN_TXN)
         reassign_check_racks(a, b, plan);
     if (b->write && !cancels && plan->type == PLAN_TXN)
         mover_warn_of_shared_rates(a, b->entries, mover_limits(a->mover).rate, plan);

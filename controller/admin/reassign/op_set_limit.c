@@ -110,7 +110,7 @@ static void execute(const struct admin *a, void *state, struct plan *plan)
         mover_set_rate(a, s->after, plan);
     else
         mover_set_max_moves(a->mover, (int32_t)s->after.bytes);
-    if (a->as_live)
+    if (a->decisions.records_undo)
         outcome_done(plan, NULL);
 }
 

@@ -16,7 +16,7 @@ int admin_default_replication_factor(const struct admin *a, int64_t *ret, char *
 {
     static const char key[] = "default.replication.factor";
     g_autofree char *value = NULL, *why = NULL;
-    if (!a->as_live) {
+    if (!a->decisions.asks_brokers) {
         *ret = a->brokers.default_int(a->brokers.ctx, key, 1);
         return 0;
     }

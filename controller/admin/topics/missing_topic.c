@@ -23,7 +23,7 @@ void missing_topic_warn(const struct admin *a, const char *topic, struct plan *p
 
 bool missing_topic_refuse(const struct admin *a, const char *topic, struct plan *plan)
 {
-    if (!a->strict || lookup_topic_exists(a->mirror, topic))
+    if (!a->write->is_strict || lookup_topic_exists(a->mirror, topic))
         return false;
     if (!admin_catch_up(a, "topics", plan))
         return true;
@@ -37,7 +37,7 @@ bool missing_topic_refuse(const struct admin *a, const char *topic, struct plan 
 
 bool missing_partitions_refuse(const struct admin *a, const GArray *entries, struct plan *plan)
 {
-    if (!a->strict)
+    if (!a->write->is_strict)
         return false;
     if (!admin_catch_up(a, "topics", plan))
         return true;

@@ -24,7 +24,7 @@ static guint count_partitions_after(const struct add_partitions *op)
 static void prepare(const struct admin *a, void *state, struct plan *plan)
 {
     const struct add_partitions *op = state;
-    if (topic_refuse_size(op->assignment, plan) || !a->strict)
+    if (topic_refuse_size(op->assignment, plan) || !a->write->is_strict)
         return;
     g_autoptr(TopicAssignment) old = topic_assignment_read(a->mirror, op->topic, NULL);
     g_autoptr(TopicAssignment) now = NULL;
@@ -43,7 +43,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         plan_refuse(plan, EBUSY, "topic %s is being deleted%s", op->topic, topic_deletion_advice(a));
     else if (moving)
         plan_refuse(plan, EBUSY, "topic %s is being reassigned", op->topic);
-    else if (a->as_live) /* A hosted controller warns by itself. */
+    else if (a->decisions.warns) /* A hosted controller warns by itself. */
         topic_warn_of_unregistered(a, op->assignment, old ? old->partitions->len : 0, plan);
 }
 
@@ -167,7 +167,8 @@ static void put_znode(const struct admin *a, void *state, struct plan *plan)
     const struct add_partitions *op = state;
     g_autofree char *path = path_join("/brokers/topics", op->topic);
     write_await(a, "/brokers/topics", op->topic);
-    znode_put(plan->txn, path, a->as_live ? topic_value_for_controller(a, op->assignment) : bytes_ref(op->assignment),
+    znode_put(plan->txn, path,
+            a->decisions.writes_like_kafka ? topic_value_for_controller(a, op->assignment) : bytes_ref(op->assignment),
             op->seen);
 }
 

@@ -79,7 +79,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         config_prepare(a, &c->config, plan);
     if (plan->type == PLAN_TXN)
         warn_of_new_topic_minimum(a, c->op, c->config.after, plan);
-    if (!a->as_live || plan->type != PLAN_TXN)
+    if (!a->decisions.warns || plan->type != PLAN_TXN)
         return;
     g_autoptr(GHashTable) inherited = config_pairs_at(a->mirror, c->config.op->path);
     topic_warn_of_unregistered(a, c->op->assignment, 0, plan);
@@ -257,7 +257,7 @@ static bool is_copy(const struct request *r)
  * it brings its own file, which `cp -n` would not write over an existing one. */
 static bool needs_empty_config(const struct admin *a, const struct creation *c)
 {
-    if (!a->as_live || c->op->config || is_copy(a->write->request))
+    if (!a->decisions.writes_like_kafka || c->op->config || is_copy(a->write->request))
         return false;
     return mirror_exists(a->mirror, "/config/topics") && !mirror_exists(a->mirror, c->alter.path);
 }
@@ -276,7 +276,8 @@ static void put_znodes(const struct admin *a, void *state, struct plan *plan)
     struct zstat seen;
     bool exists = mirror_get(a->mirror, path, NULL, &seen) == ZOK;
     bool fills_bare = exists && c->assignment && lookup_topic_is_bare(a->mirror, c->op->name);
-    struct bytes *value = a->as_live ? topic_value_for_controller(a, c->assignment) : bytes_ref(c->assignment);
+    struct bytes *value =
+            a->decisions.writes_like_kafka ? topic_value_for_controller(a, c->assignment) : bytes_ref(c->assignment);
     write_await(a, "/brokers/topics", c->op->name);
     plan->plan_again = fills_bare || (!exists && (c->op->config || adds_empty_config));
     plan->result_op = znode_put(plan->txn, path, value, fills_bare ? &seen : NULL);

@@ -196,7 +196,7 @@ static void check_for_znodes(const struct admin *a, void *state, struct plan *pl
     for (size_t i = 0; i < op->n; i++)
         if (missing_topic_refuse(a, op->names[i], plan))
             return;
-    if (a->strict)
+    if (a->write->is_strict)
         refuse_if_disabled(a, plan);
 }
 

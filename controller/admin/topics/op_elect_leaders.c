@@ -8,7 +8,8 @@
 static void prepare(const struct admin *a, void *state, struct plan *plan)
 {
     const GArray *partitions = state;
-    if (a->as_live && mirror_exists(a->mirror, PREFERRED_ELECTION)) { /* Kafka reads the node only when it is created */
+    if (a->decisions.applies_live_rules &&
+            mirror_exists(a->mirror, PREFERRED_ELECTION)) { /* Kafka reads the node only when it is created */
         plan_refuse(plan, EBUSY, "an election is in progress. To wait for it: cat .state/settled");
         return;
     }

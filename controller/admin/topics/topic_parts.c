@@ -277,7 +277,7 @@ GPtrArray *topic_parts_find(const struct admin *a, const struct create_topic *wa
         return parts;
     g_autoptr(GHashTable) targets = admin_move_targets(a), metric_names = text_set_new();
     /* A mount that checks its writes adds a notification to each of them. */
-    bool may_lack_notifications = admin_kind(a).hosted_brokers && !a->as_live;
+    bool may_lack_notifications = admin_kind(a).hosted_brokers && !a->decisions.notifies;
     g_autoptr(GHashTable) pending =
             may_lack_notifications ? settings_find_pending_topics(a->write->query, NULL) : text_set_new();
     struct comparison c = {a, targets, metric_names, shown, pending, parts};

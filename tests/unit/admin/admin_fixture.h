@@ -14,7 +14,8 @@ static void live_begin(enum tree_kind kind)
     static int poller; /* a test that reads through it wraps poller_read() */
     if (kind == POLLED)
         actions.admin.readers->config.poller = (struct poller *)&poller;
-    actions.admin.as_live = actions.admin.guard = true;
+    actions.admin.decisions = decisions_for(true, false);
+    actions.admin.guard = true;
     actions.admin.readers->config.source.kind = (struct cluster_kind){.live = true, .polled = kind == POLLED};
     actions.admin.events = journal_new(JOURNAL_BYTES);
     actions.admin.errors = journal_new(JOURNAL_BYTES);

@@ -149,7 +149,7 @@ static void test_scenario(void **state)
     struct plan plan = {0};
     live_begin(s->polled ? POLLED : OF_ZNODES);
     actions.admin.guard = !s->no_guard;
-    actions.admin.as_live = !s->not_live;
+    actions.admin.decisions = decisions_for(!s->not_live, false);
     __attribute__((cleanup(review_clear))) struct review shown, now;
     review_init(&shown, CONFIRM_LOSSES);
     review_bind(&shown, "term", "old");

@@ -133,7 +133,6 @@ static int setup(void **state)
     actions = (struct actions){
             .admin = {.mirror = mirror,
                     .topics = topic_index_new(mirror),
-                    .strict = true,
                     .random = no_chance,
                     .readers = readers_new(&(struct readers_config){.tree = mirror, .brokers = &actions.admin.brokers}),
                     .brokers = {.start = start,

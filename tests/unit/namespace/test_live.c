@@ -50,7 +50,8 @@ static int setup_live(void **state)
     setup(state);
     for (size_t i = 0; i < G_N_ELEMENTS(more); i++)
         node(more[i], NULL, 0, 0);
-    actions.admin.as_live = actions.admin.guard = actions.admin.readers->config.source.kind.live = true;
+    actions.admin.decisions = decisions_for(true, false);
+    actions.admin.guard = actions.admin.readers->config.source.kind.live = true;
     actions.admin.brokers.describe = describe_broker;
     actions.admin.brokers.validate = validate;
     all_files(NULL, NULL, 0);
