@@ -1,6 +1,6 @@
 # Real ZooKeeper servers and Kafka brokers for a file of tests (jvm.py); loaded after mount.bash. They are started in
 # setup_file, or in a test, and ended by end_jvms. Without Java the test is skipped, with the reason.
-JVM=$(realpath "$BATS_TEST_DIRNAME/../lib/jvm.py")
+JVM=$(realpath "${BASH_SOURCE[0]%/*}/jvm.py")
 
 # start_jvm KIND ARGUMENT...: SAID is what jvm.py says.
 start_jvm() {

@@ -1,7 +1,7 @@
 # Brokers with a PLAINTEXT and a SASL_PLAINTEXT listener, for the conversations of sasl_client.py. Load it after mount.bash.
 # shellcheck disable=SC2034,SC2054 # The tests use the variables, and the commas are Kafka's.
 
-SASL_CLIENT=$(realpath "$BATS_TEST_DIRNAME/../lib/sasl_client.py")
+SASL_CLIENT=$(realpath "${BASH_SOURCE[0]%/*}/sasl_client.py")
 PLAIN_MODULE=org.apache.kafka.common.security.plain.PlainLoginModule
 SCRAM_MODULE=org.apache.kafka.common.security.scram.ScramLoginModule
 WITH_LOGINS=(listeners=PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0 sasl.enabled.mechanisms=SCRAM-SHA-512,PLAIN

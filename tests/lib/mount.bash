@@ -9,7 +9,8 @@ bats_require_minimum_version 1.5.0
 # shellcheck source=tests/lib/machine.bash
 . "${BASH_SOURCE[0]%/*}/machine.bash"
 export LC_ALL=C
-: "${KAFKAFS:=$(realpath "$BATS_TEST_DIRNAME/../../build/kafkafs")}"
+export TEST_LIB=${BASH_SOURCE[0]%/*}
+: "${KAFKAFS:=$(realpath "$TEST_LIB/../../build/kafkafs")}"
 export BATS_TEST_TIMEOUT=${BATS_TEST_TIMEOUT:-60}
 
 setup() {
@@ -61,7 +62,7 @@ broker_file() {
 
 # reserve_ports COUNT: prints unused ports that no other test gets until this test, or this file in setup_file, has ended.
 reserve_ports() {
-    "$BATS_TEST_DIRNAME/../lib/ports.py" reserve $$ "$1"
+    "$TEST_LIB/ports.py" reserve $$ "$1"
 }
 
 # use_free_ports DIR: the brokers of this clone take free ports. Their own are the same in every clone.

@@ -15,7 +15,7 @@ start_proxy() {
     P=$W/proxy
     mkdir "$P"
     mkfifo "$P/port"
-    python3 -B "$BATS_TEST_DIRNAME/../lib/kafka_proxy.py" "$P" "$(field "$H/brokers/ids/1" .port)" >"$P/port" 3>&- 4>&- &
+    python3 -B "$TEST_LIB/kafka_proxy.py" "$P" "$(field "$H/brokers/ids/1" .port)" >"$P/port" 3>&- 4>&- &
     PROXY=$!
     read -r port <"$P/port"
     C=kafka://127.0.0.1:$port

@@ -1,6 +1,6 @@
 # wire PYTHON: runs the code as a client of the brokers in $M, with the names below and those of kafka_wire.py.
 wire() {
-    M=$M PYTHONPATH=$BATS_TEST_DIRNAME/../lib timeout 50 python3 -B -c "
+    M=$M PYTHONPATH=$TEST_LIB timeout 50 python3 -B -c "
 import contextlib, json, os, pathlib, select, struct
 from kafka_wire import Broker
 M = pathlib.Path(os.environ['M'])
