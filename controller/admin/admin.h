@@ -39,8 +39,8 @@
 #include "controller/kafka/dialect.h"
 #include "controller/kafka/ports.h"
 #include "controller/kafka/znodes.h"
-#include "controller/plans/usable_brokers.h"
-#include "controller/readers/readers.h"
+#include "controller/admin/plans/usable_brokers.h"
+#include "controller/admin/readers/readers.h"
 #include "fs/base/journal.h"
 #include "fs/tree/policy.h"
 

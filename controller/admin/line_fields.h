@@ -1,7 +1,7 @@
 #pragma once
 /* Splits and parses the lines that are written to files under `.state`. On failure, a parser returns false and sets
  * `*ret_why`, which the caller frees. Pure. */
-#include "controller/wire/codec.h"
+#include "controller/kafka/wire/codec.h"
 
 #define TIME_EXAMPLE "2026-12-26T08:00:00Z"
 

@@ -3,13 +3,13 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/admin/configs/config_requests.h"
-#include "controller/client/messages.h"
-#include "controller/client/results.h"
+#include "controller/remote/client/messages.h"
+#include "controller/remote/client/results.h"
 #include "controller/config/config_edit.h"
 #include "controller/config/dynamic_broker.h"
 #include "controller/kafka/lookup.h"
-#include "controller/readers/fallback.h"
-#include "controller/readers/settings.h"
+#include "controller/admin/readers/fallback.h"
+#include "controller/admin/readers/settings.h"
 #include "fs/base/explain.h"
 
 #define FORMAT_VERSION "message.format.version"

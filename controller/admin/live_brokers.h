@@ -1,6 +1,6 @@
 #pragma once
 /* Implements struct brokers_port for a live cluster. Its brokers validate configs, but cannot be started or killed. */
-#include "controller/client/request.h"
+#include "controller/remote/client/request.h"
 #include "controller/kafka/ports.h"
 #include "fs/tree/mirror.h"
 

@@ -4,7 +4,7 @@
 #include "controller/admin/record.h"
 #include "controller/admin/undo.h"
 #include "controller/admin/writer.h"
-#include "controller/readers/live.h"
+#include "controller/admin/readers/live.h"
 #include "fs/base/text.h"
 
 #define STAYS "broker %d stays registered, because "

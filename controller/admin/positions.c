@@ -4,7 +4,7 @@
 #include "controller/kafka/json.h"
 #include "controller/kafka/json_fields.h"
 #include "controller/kafka/lookup.h"
-#include "controller/readers/group.h"
+#include "controller/admin/readers/group.h"
 #include "fs/base/text.h"
 
 static bool parse_position(const char *text, struct position *p, char **ret_why)

@@ -4,7 +4,7 @@
 #include "controller/admin/record.h"
 #include "controller/admin/undo.h"
 #include "controller/kafka/lookup.h"
-#include "controller/readers/fresh_tree.h"
+#include "controller/admin/readers/fresh_tree.h"
 
 /* Runs `step` unless it is NULL. Returns false if the plan is now a refusal or has nothing to do. */
 static bool run_step(operation_step *step, const struct admin *a, void *op, struct plan *plan)

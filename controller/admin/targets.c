@@ -5,8 +5,8 @@
 #include <string.h>
 #include "controller/admin/write_polls.h"
 #include "controller/admin/topics/usage_preview.h"
-#include "controller/readers/empty_searches.h"
-#include "controller/readers/live.h"
+#include "controller/admin/readers/empty_searches.h"
+#include "controller/admin/readers/live.h"
 
 const char *target_name(struct query *q, const struct target *t)
 {

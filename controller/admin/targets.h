@@ -3,7 +3,7 @@
  * partition's start and end. The functions that read offsets block. */
 #include "controller/admin/positions.h"
 #include "controller/admin/runner.h"
-#include "controller/readers/inventory.h"
+#include "controller/admin/readers/inventory.h"
 
 struct target {
     const char *topic; /* all targets of one topic share this pointer */

@@ -2,7 +2,7 @@
 /* The context of one write. All operations of the write share it, so that each fact about the cluster is read once. */
 #include "controller/admin/admin.h"
 #include "controller/admin/topics/usage_preview.h"
-#include "controller/readers/fresh_tree.h"
+#include "controller/admin/readers/fresh_tree.h"
 
 struct write_context {
     const struct request *request; /* the file operation; NULL for a client of the hosted brokers */

@@ -1,7 +1,7 @@
 #include "controller/admin/write_polls.h"
 
 #include "controller/admin/record.h"
-#include "controller/bootstrap/poller.h"
+#include "controller/remote/bootstrap/poller.h"
 #include "controller/kafka/lookup.h"
 #include "fs/base/clock.h"
 #include "fs/tree/path.h"

@@ -2,7 +2,7 @@
 /* Sends the requests of an operation, and reports each result to the runner. These functions block. */
 #include "controller/admin/write_polls.h"
 #include "controller/admin/runner.h"
-#include "controller/client/messages.h"
+#include "controller/remote/client/messages.h"
 #include "controller/kafka/lookup.h"
 
 /* Refuses the plan and returns true if `text` is longer than MAX_PROTOCOL_STRING. `what` names it in the error. */

@@ -13,7 +13,7 @@ struct config_entity; /* controller/config/entity.h */
 
 /* What there is to be read of a broker that runs. */
 struct running_broker {
-    struct broker *core;            /* controller/broker/broker.h */
+    struct broker *core;            /* controller/brokers/broker/broker.h */
     struct config_manager *configs; /* controller/config/manager.h */
     char *const *log_dirs;          /* n_log_dirs; the core knows them by their index */
     size_t n_log_dirs;
@@ -48,7 +48,7 @@ enum broker_command {
     BROKER_RUN_DELETION,
 };
 
-/* The brokers: hosted (controller/engine/engine.h) or live (controller/admin/live_brokers.h). */
+/* The brokers: hosted (controller/brokers/engine/engine.h) or live (controller/admin/live_brokers.h). */
 struct brokers_port {
     void *ctx;
     /* Both call `answer(arg, err)` once, with 0 or a positive errno, whose reason is in `.state/errors` then.
@@ -103,7 +103,7 @@ struct clients_port {
     bool listens; /* false with -o listen=none */
 };
 
-/* The controller (controller/engine/controller_thread.h). */
+/* The controller (controller/brokers/engine/controller_thread.h). */
 struct controller_port {
     void *ctx;
     /* Blocks. Appends the view. 0, ENOENT, or the errno of a node that it depends on. */
@@ -122,7 +122,7 @@ struct source_health {
     int64_t age_ms;    /* since the tree was last known to be current; -1: unknown */
 };
 
-/* What is mounted (controller/source/source.h). */
+/* What is mounted (controller/program/source/source.h). */
 struct source_port {
     void *ctx;
     const char *label;          /* what people call the cluster; may be NULL */

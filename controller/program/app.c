@@ -8,11 +8,11 @@
 #include <sys/socket.h>
 #include <time.h>
 #include <unistd.h>
-#include "controller/client/client.h"
+#include "controller/remote/client/client.h"
 #include "controller/core/change_words.h"
-#include "controller/health/ignore.h"
+#include "controller/diagnosis/health/ignore.h"
 #include "controller/kafka/group_znodes.h"
-#include "controller/namespace/paths.h"
+#include "controller/mount/namespace/paths.h"
 #include "controller/program/cluster.h"
 #include "controller/program/daemon.h"
 #include "controller/program/mounted.h"

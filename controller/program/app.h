@@ -4,8 +4,8 @@
  * return 0, or -errno with a reason. */
 #include <pthread.h>
 #include "controller/program/options.h"
-#include "controller/source/source.h"
-#include "controller/state/health_options.h"
+#include "controller/program/source/source.h"
+#include "controller/mount/state/health_options.h"
 
 struct app {
     /* Set by the caller, before app_open(). */

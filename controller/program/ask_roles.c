@@ -6,7 +6,7 @@
 #include "controller/program/ask_roles.h"
 
 #include <string.h>
-#include "controller/client/messages.h"
+#include "controller/remote/client/messages.h"
 #include "controller/kafka/lookup.h"
 
 enum { CONSUMER_REPLICA_ID = -1, LATEST = -1, FIRST_VERSION_WITH_EPOCH = 4, OFFSET_NOT_AVAILABLE = 78 };

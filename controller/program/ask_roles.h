@@ -1,6 +1,6 @@
 #pragma once
 /* For --check: asks the brokers of a ZooKeeper-mode cluster which of their replicas lead, and at which leader epoch. */
-#include "controller/check/survey.h"
+#include "controller/diagnosis/check/survey.h"
 
 struct client;
 

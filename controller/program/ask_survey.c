@@ -1,8 +1,8 @@
 #include "controller/program/ask_survey.h"
 
 #include <string.h>
-#include "controller/client/messages.h"
-#include "controller/client/refusals.h"
+#include "controller/remote/client/messages.h"
+#include "controller/remote/client/refusals.h"
 #include "controller/kafka/lookup.h"
 #include "fs/base/text.h"
 

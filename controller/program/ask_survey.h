@@ -1,6 +1,6 @@
 #pragma once
 /* For --check: asks running brokers which logs and topics they hold, and stores the results in a struct survey. */
-#include "controller/check/survey.h"
+#include "controller/diagnosis/check/survey.h"
 
 struct client;
 

@@ -1,7 +1,7 @@
 #include "controller/program/asked.h"
 
-#include "controller/client/client.h"
-#include "controller/client/settings.h"
+#include "controller/remote/client/client.h"
+#include "controller/remote/client/settings.h"
 
 int asked_settings(const struct source *s, struct mirror *tree, GArray **ret, char **ret_why)
 {

@@ -4,11 +4,11 @@
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
-#include "controller/bootstrap/scope.h"
+#include "controller/remote/bootstrap/scope.h"
 #include "controller/program/app.h"
 #include "controller/program/daemon.h"
 #include "controller/program/find_source.h"
-#include "controller/state/state.h"
+#include "controller/mount/state/state.h"
 #include "fs/base/text.h"
 #include "fs/fuse/browser.h"
 #include "fs/tree/path.h"

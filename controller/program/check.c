@@ -5,17 +5,17 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include "controller/check/findings.h"
-#include "controller/check/report.h"
-#include "controller/health/ignore.h"
-#include "controller/namespace/paths.h"
+#include "controller/diagnosis/check/findings.h"
+#include "controller/diagnosis/check/report.h"
+#include "controller/diagnosis/health/ignore.h"
+#include "controller/mount/namespace/paths.h"
 #include "controller/program/cluster.h"
-#include "controller/engine/cluster_files.h"
-#include "controller/engine/properties_file.h"
+#include "controller/brokers/engine/cluster_files.h"
+#include "controller/brokers/engine/properties_file.h"
 #include "controller/kafka/dialect.h"
 #include "controller/kafka/lookup.h"
-#include "controller/client/client.h"
-#include "controller/client/settings.h"
+#include "controller/remote/client/client.h"
+#include "controller/remote/client/settings.h"
 #include "fs/base/explain.h"
 #include "fs/base/input.h"
 #include "fs/base/log.h"
@@ -24,7 +24,7 @@
 #include "controller/program/asked.h"
 #include "controller/program/log_dirs.h"
 #include "controller/program/find_source.h"
-#include "controller/state/for_commands.h"
+#include "controller/mount/state/for_commands.h"
 
 /* What is known of the source. */
 struct findings {

@@ -1,7 +1,7 @@
 #include "controller/program/clone_groups.h"
 
-#include "controller/readers/live.h"
-#include "controller/readers/stored_groups.h"
+#include "controller/admin/readers/live.h"
+#include "controller/admin/readers/stored_groups.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
 

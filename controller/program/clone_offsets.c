@@ -6,11 +6,11 @@
 
 #include <errno.h>
 #include <string.h>
-#include "controller/client/client.h"
+#include "controller/remote/client/client.h"
 #include "controller/program/clone_groups.h"
-#include "controller/readers/groups.h"
-#include "controller/readers/live.h"
-#include "controller/source/adopted.h"
+#include "controller/admin/readers/groups.h"
+#include "controller/admin/readers/live.h"
+#include "controller/program/source/adopted.h"
 #include "fs/base/explain.h"
 
 #define ERRORS_BYTES 4096

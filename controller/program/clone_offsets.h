@@ -1,7 +1,7 @@
 #pragma once
 /* Reads offsets, log sizes, disk capacities and groups from a live cluster's brokers, for --with-offsets. */
-#include "controller/clone/contents.h"
-#include "controller/source/source.h"
+#include "controller/program/clone/contents.h"
+#include "controller/program/source/source.h"
 
 /* Asks the brokers about the partitions in `tree`, which must have just been read from the source. The caller frees
  * `*ret`, which stays NULL if there are no brokers to ask. Blocks, and returns 0 or -errno with a reason. -EBUSY means

@@ -4,7 +4,7 @@
 #include "controller/admin/confirm/review.h"
 #include "controller/admin/decisions.h"
 #include "controller/kafka/ports.h"
-#include "controller/state/health_options.h"
+#include "controller/mount/state/health_options.h"
 #include "fs/base/journal.h"
 #include "fs/tree/policy.h"
 #include "fs/base/settle.h"
@@ -30,12 +30,12 @@ struct cluster_config {
     const struct executor *executor; /* these two as in struct source */
     struct poller *poller;
     struct decisions decisions;
-    bool guard, guards_moves; /* controller/namespace/policy.h */
+    bool guard, guards_moves; /* controller/mount/namespace/policy.h */
     enum confirm_mode confirm;
     bool adopt; /* host log dirs that hold messages */
     bool raw;
     bool autocreate; /* controller/server/auto_creation.h */
-    /* How its brokers are asked, which run elsewhere (controller/client/client.h); stopped before cluster_free(). NULL:
+    /* How its brokers are asked, which run elsewhere (controller/remote/client/client.h); stopped before cluster_free(). NULL:
      * those that there are run here. */
     struct client *client;
     struct health_options health;

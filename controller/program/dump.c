@@ -4,8 +4,8 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include "controller/namespace/password_text.h"
-#include "controller/namespace/paths.h"
+#include "controller/mount/namespace/password_text.h"
+#include "controller/mount/namespace/paths.h"
 #include "fs/base/explain.h"
 #include "fs/store/tree_text.h"
 

@@ -2,7 +2,7 @@
 
 #include <errno.h>
 #include <unistd.h>
-#include "controller/state/for_commands.h"
+#include "controller/mount/state/for_commands.h"
 #include "fs/base/explain.h"
 #include "fs/store/tree_text.h"
 

@@ -1,7 +1,7 @@
 #pragma once
 #include "controller/program/mounted.h"
 #include "controller/program/options.h"
-#include "controller/source/source.h"
+#include "controller/program/source/source.h"
 
 /* Determines what kind of source the command line names, and fills `*ret`. The options must outlive `*ret`. For --dump,
  * --check and --clone, a mount point stands for its cluster directory. */

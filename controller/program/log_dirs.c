@@ -1,7 +1,7 @@
 #include "controller/program/log_dirs.h"
 
-#include "controller/check/survey.h"
-#include "controller/state/disk_survey.h"
+#include "controller/diagnosis/check/survey.h"
+#include "controller/mount/state/disk_survey.h"
 
 static void free_broker(gpointer item)
 {

@@ -1,7 +1,7 @@
 #pragma once
 /* What the properties file and the log dirs of a broker say that its cluster's tree does not. Nothing is changed there.
  */
-#include "controller/check/check.h"
+#include "controller/diagnosis/check/check.h"
 
 /* Adds a broker to `ret` (struct check_broker; made by log_dirs_new()), and takes its settings over. `unread` gets a
  * line for each log dir that could not be read whole. */

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
-#include "controller/health/problems.h"
+#include "controller/diagnosis/health/problems.h"
 #include "controller/program/app.h"
 #include "controller/program/cat.h"
 #include "controller/program/check.h"

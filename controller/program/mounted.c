@@ -5,7 +5,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include "controller/state/for_commands.h"
+#include "controller/mount/state/for_commands.h"
 #include "fs/base/explain.h"
 #include "fs/store/local/local.h"
 

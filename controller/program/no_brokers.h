@@ -1,5 +1,5 @@
 #pragma once
-#include "controller/engine/controller_thread.h"
+#include "controller/brokers/engine/controller_thread.h"
 #include "controller/kafka/ports.h"
 
 /* Stands in for the brokers of a source that has neither hosted nor remote ones. `.state/brokers` is then empty. */

@@ -4,7 +4,7 @@
 #include <getopt.h>
 #include <string.h>
 #include <unistd.h>
-#include "controller/check/check.h"
+#include "controller/diagnosis/check/check.h"
 #include "controller/program/mount_options.h"
 #include "fs/base/explain.h"
 

@@ -12,7 +12,7 @@
 #include <sys/vfs.h>
 #include <sys/wait.h>
 #include <unistd.h>
-#include "controller/bootstrap/poller.h"
+#include "controller/remote/bootstrap/poller.h"
 #include "controller/program/app.h"
 #include "controller/program/daemon.h"
 #include "controller/program/find_source.h"

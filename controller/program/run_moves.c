@@ -2,8 +2,8 @@
 
 #include <inttypes.h>
 #include "controller/admin/reassign/mover/mover.h"
-#include "controller/moves/throttle.h"
-#include "controller/namespace/policy.h"
+#include "controller/admin/moves/throttle.h"
+#include "controller/mount/namespace/policy.h"
 #include "controller/program/cluster.h"
 #include "controller/program/daemon.h"
 #include "controller/program/run_report.h"

@@ -5,7 +5,7 @@
 #include "controller/admin/confirm/held_writes.h"
 #include "controller/admin/undo_script.h"
 #include "controller/kafka/lookup.h"
-#include "controller/namespace/policy.h"
+#include "controller/mount/namespace/policy.h"
 #include "controller/program/cluster.h"
 #include "controller/program/daemon.h"
 #include "fs/base/text.h"

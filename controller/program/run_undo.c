@@ -3,7 +3,7 @@
 #include <string.h>
 #include "controller/admin/admin.h"
 #include "controller/admin/undo_script.h"
-#include "controller/namespace/policy.h"
+#include "controller/mount/namespace/policy.h"
 #include "controller/program/cluster.h"
 #include "controller/program/run_saved.h"
 #include "controller/program/run_report.h"

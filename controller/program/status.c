@@ -5,11 +5,11 @@
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
-#include "controller/bootstrap/scope.h"
+#include "controller/remote/bootstrap/scope.h"
 #include "controller/program/app.h"
 #include "controller/program/daemon.h"
 #include "controller/program/find_source.h"
-#include "controller/state/problems.h"
+#include "controller/mount/state/problems.h"
 #include "fs/base/clock.h"
 #include "fs/base/explain.h"
 #include "fs/base/time_limit.h"

@@ -1,6 +1,6 @@
 #include "controller/server/call.h"
 #include <string.h>
-#include "controller/broker/broker.h"
+#include "controller/brokers/broker/broker.h"
 #include "controller/config/manager.h"
 #include "controller/kafka/znodes.h"
 #include "fs/base/text.h"

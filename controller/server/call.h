@@ -5,8 +5,8 @@
 #include "controller/server/network.h"
 #include "controller/server/server_core.h"
 #include "controller/server/subjects.h"
-#include "controller/wire/header.h"
-#include "controller/wire/messages.h"
+#include "controller/kafka/wire/header.h"
+#include "controller/kafka/wire/messages.h"
 
 #define ANONYMOUS "User:ANONYMOUS"
 

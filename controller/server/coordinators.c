@@ -1,7 +1,7 @@
 #include "controller/server/coordinators.h"
 
 #include "controller/kafka/lookup.h"
-#include "controller/readers/group.h"
+#include "controller/admin/readers/group.h"
 #include "controller/server/addresses.h"
 #include "controller/server/apis.h"
 #include "controller/server/gate.h"

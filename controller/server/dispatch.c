@@ -1,6 +1,6 @@
 #include "controller/server/dispatch.h"
 
-#include "controller/faults/request_log.h"
+#include "controller/brokers/faults/request_log.h"
 #include "controller/server/apis.h"
 #include "controller/server/failures.h"
 #include "controller/server/gate.h"

@@ -1,7 +1,7 @@
 #include "controller/server/gate.h"
 
 #include <string.h>
-#include "controller/faults/request_log.h"
+#include "controller/brokers/faults/request_log.h"
 #include "controller/kafka/acl_host.h"
 #include "controller/server/apis.h"
 #include "controller/server/authorizer.h"

@@ -6,7 +6,7 @@
  */
 #include <errno.h>
 #include <string.h>
-#include "controller/readers/stored_groups.h"
+#include "controller/admin/readers/stored_groups.h"
 #include "controller/server/apis.h"
 #include "controller/server/coordinators.h"
 #include "controller/server/gate.h"

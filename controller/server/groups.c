@@ -1,6 +1,6 @@
 /* ListGroups, DescribeGroups and DeleteGroups (GroupCoordinator.scala), for the stored groups. All of them are
  * classic groups. */
-#include "controller/readers/stored_groups.h"
+#include "controller/admin/readers/stored_groups.h"
 #include "controller/server/apis.h"
 #include "controller/server/coordinators.h"
 #include "controller/server/gate.h"

@@ -4,7 +4,7 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/admin/topics/usage_preview.h"
-#include "controller/broker/broker.h"
+#include "controller/brokers/broker/broker.h"
 #include "controller/config/manager.h"
 #include "controller/kafka/staged.h"
 #include "controller/server/apis.h"

@@ -1,6 +1,6 @@
 /* DescribeLogDirs and AlterReplicaLogDirs (ReplicaManager). */
 #include <string.h>
-#include "controller/broker/broker.h"
+#include "controller/brokers/broker/broker.h"
 #include "controller/kafka/staged.h"
 #include "controller/server/apis.h"
 #include "controller/server/gate.h"

@@ -19,7 +19,7 @@
  * back as a message.
  */
 #include "controller/admin/admin.h"
-#include "controller/faults/faults.h"
+#include "controller/brokers/faults/faults.h"
 #include "fs/base/journal.h"
 #include "fs/store/store.h"
 #include "fs/tree/mirror.h"

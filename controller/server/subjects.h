@@ -1,6 +1,6 @@
 #pragma once
 /* The topics, groups and other resources that a request names. They are found by the roles of its fields. */
-#include "controller/wire/codec.h"
+#include "controller/kafka/wire/codec.h"
 
 struct call;
 

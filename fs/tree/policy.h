@@ -1,6 +1,6 @@
 #pragma once
 /*
- * The namespace policy: all that fs/ does not know, since it knows no Kafka. controller/namespace provides one, app.c
+ * The namespace policy: all that fs/ does not know, since it knows no Kafka. controller/mount/namespace provides one, app.c
  * wires it. Every function is called on the FUSE thread and must not wait, unless it says otherwise.
  *
  * Paths are znode paths. Virtual paths (the subtree `.state`) start with "/.state". fs/ serves `.state/settled`,

@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
-#include "controller/plans/plans.h"
+#include "controller/admin/plans/plans.h"
 
 G_GNUC_PRINTF(3, 4) static void put(struct mirror *tree, const char *text, const char *fmt, ...)
 {

@@ -34,7 +34,7 @@ silent() {
     "$@" || true
     is "$(<.state/errors)" "$before" "errors after $*"
 }
-TABLE=$BATS_TEST_DIRNAME/../../controller/state/table.c
+TABLE=$BATS_TEST_DIRNAME/../../controller/mount/state/table.c
 # try_all TABLE [ATTRIBUTE]
 try_all() {
     [ "$EUID" = 0 ] || skip "only root gets past the modes of the files"

@@ -354,7 +354,7 @@ random_cluster() {
     cd "$BATS_TEST_DIRNAME/../.."
     # shellcheck disable=SC2016 # Markdown
     diff <(sed -nE 's/^\| `([a-z-]+)` \| (critical|warning|note) .*/\1 \2/p' docs/reference/health.md) \
-        <(sed -nE 's/^ *\{"([a-z-]+)", PROBLEM_([A-Z]+).*/\1 \L\2/p' controller/health/rules.c)
+        <(sed -nE 's/^ *\{"([a-z-]+)", PROBLEM_([A-Z]+).*/\1 \L\2/p' controller/diagnosis/health/rules.c)
 }
 
 @test "the rule metadata does not repeat that a hosted broker is down, but names a broker that never existed" {

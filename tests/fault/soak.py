@@ -33,7 +33,7 @@ FOLDER = 1000  # znodes a directory
 TOPICS, CLIENT_FILES, FIXED = 12, 40, 6
 ROUNDS = 20  # the least that can be judged: a line through ten samples
 MIB = 1 << 20
-STATE_THREADS = 32  # controller/state/state_core.h
+STATE_THREADS = 32  # controller/mount/state/state_core.h
 
 
 # ---- what is measured ------------------------------------------------------------------------------------------------

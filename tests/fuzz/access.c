@@ -2,8 +2,8 @@
 #include <string.h>
 #include "controller/config/credential.h"
 #include "controller/kafka/lookup.h"
-#include "controller/namespace/acl_text.h"
-#include "controller/namespace/password_text.h"
+#include "controller/mount/namespace/acl_text.h"
+#include "controller/mount/namespace/password_text.h"
 #include "tests/fixture/dialects.h"
 #include "tests/fuzz/fuzz.h"
 

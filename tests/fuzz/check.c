@@ -2,7 +2,7 @@
  * which, the rest is the data.
  */
 #include <string.h>
-#include "controller/check/report.h"
+#include "controller/diagnosis/check/report.h"
 #include "controller/kafka/znodes.h"
 #include "fs/tree/path.h"
 #include "tests/fuzz/fuzz.h"

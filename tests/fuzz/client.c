@@ -3,8 +3,8 @@
  * and correlation id go before it. */
 #include <errno.h>
 #include <poll.h>
-#include "controller/client/peer.h"
-#include "controller/wire/messages.h"
+#include "controller/remote/client/peer.h"
+#include "controller/kafka/wire/messages.h"
 #include "fs/net/stream.h"
 #include "tests/fuzz/fuzz.h"
 

@@ -10,7 +10,7 @@
 #include "controller/config/java_text.h"
 #include "controller/config/value.h"
 #include "controller/kafka/znodes.h"
-#include "controller/namespace/config_text.h"
+#include "controller/mount/namespace/config_text.h"
 #include "fs/base/text.h"
 #include "tests/fixture/config_write.h"
 #include "tests/fixture/dialects.h"

@@ -1,5 +1,5 @@
 /* The text that is written to `.state/faults`. */
-#include "controller/faults/faults.h"
+#include "controller/brokers/faults/faults.h"
 #include <errno.h>
 #include "tests/fuzz/fuzz.h"
 

@@ -1,8 +1,8 @@
 /* The records of a metadata log, each with its length before it: whatever they say becomes a tree, and the same one for
  * who follows them. Every other input is a batch, with a checksum that is right. */
 #include <string.h>
-#include "controller/kraft/batch.h"
-#include "controller/kraft/changes.h"
+#include "controller/remote/kraft/batch.h"
+#include "controller/remote/kraft/changes.h"
 #include "fs/base/crc32c.h"
 #include "fs/tree/path.h"
 #include "tests/fuzz/fuzz.h"

@@ -1,7 +1,7 @@
 /* The value of .state/admin/throttle. */
 #include <glib.h>
 #include <string.h>
-#include "controller/moves/throttle_rate.h"
+#include "controller/admin/moves/throttle_rate.h"
 #include "tests/fuzz/fuzz.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *input, size_t size)

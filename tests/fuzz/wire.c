@@ -1,8 +1,8 @@
 /* Kafka's messages: three bytes choose one and its version, the rest is its body. What is read is written as it reads.
  */
 #include <string.h>
-#include "controller/wire/messages.h"
-#include "controller/wire/records.h"
+#include "controller/kafka/wire/messages.h"
+#include "controller/kafka/wire/records.h"
 #include "tests/fuzz/fuzz.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *input, size_t size)

@@ -11,7 +11,7 @@ import re
 import socket
 import struct
 
-TABLE = os.path.join(os.path.dirname(__file__), '../../controller/wire/messages-3.9.txt')
+TABLE = os.path.join(os.path.dirname(__file__), '../../controller/kafka/wire/messages-3.9.txt')
 FIELD = re.compile(r'( *)(\w+) (\[\])?(\w+) ([\d+-]+)(?: nullable ([\d+-]+))?(?: =(\S*))?(?: tag (\d+) \([\d+-]+\))?')
 HEADER = re.compile(r'### (\w+): \w+ (\d+), versions ([\d+-]+), flexible ([\d+-]+|none)')
 INTS = {'bool': '?', 'int8': 'b', 'int16': 'h', 'uint16': 'H', 'int32': 'i', 'int64': 'q', 'float64': 'd'}

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""state_refusals.py TABLE MOUNT [ATTRIBUTE]: tries each kind of change on each row of controller/state/table.c.
+"""state_refusals.py TABLE MOUNT [ATTRIBUTE]: tries each kind of change on each row of controller/mount/state/table.c.
 
 Prints `absent ROW` for a row that the mount lacks, and a line for each change that is not explained by the last line
 of .state/errors. The mount needs the topic t on broker 1 and the group g. Only root gets past the files' modes.

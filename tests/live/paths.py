@@ -21,7 +21,7 @@ def rows():
 
 
 def covers_schema():
-    patterns = re.findall(r'\{\s*"(/\w[^"]*)"', (HERE / '../../controller/namespace/paths.c').read_text())
+    patterns = re.findall(r'\{\s*"(/\w[^"]*)"', (HERE / '../../controller/mount/namespace/paths.c').read_text())
     schema = {pattern for pattern in patterns if not pattern.endswith('**')}
     assert '/config/topics/*' in schema, 'cannot find the patterns in paths.c'
     covered = {path for pattern, row in rows() for path in (pattern.rstrip('/'), f'/{row.get("node")}')}

@@ -1,7 +1,7 @@
 /* What users do and what goes wrong, drawn from the seed. */
 #include "tests/simulation/sim.h"
 #include "controller/kafka/znodes.h"
-#include "controller/namespace/deletion_marks.h"
+#include "controller/mount/namespace/deletion_marks.h"
 
 #include <string.h>
 

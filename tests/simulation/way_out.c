@@ -1,9 +1,9 @@
 /* A cluster may be stuck as Kafka would be. The steps of the check must then make it converge. */
 #include <stdlib.h>
 #include <string.h>
-#include "controller/check/steps.h"
+#include "controller/diagnosis/check/steps.h"
 #include "controller/kafka/znodes.h"
-#include "controller/state/hosted_survey.h"
+#include "controller/mount/state/hosted_survey.h"
 #include "fs/tree/path.h"
 #include "tests/simulation/sim.h"
 

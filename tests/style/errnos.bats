@@ -11,7 +11,7 @@ setup() {
 }
 
 @test "control: a new code, a code outside its module and a missing entry are found" {
-    echo 'int a = EMLINK, b = EHOSTDOWN; /* ELOOP */' >>controller/state/plans.c
+    echo 'int a = EMLINK, b = EHOSTDOWN; /* ELOOP */' >>controller/mount/state/plans.c
     sed -i s/EPROTO// controller/program/man/kafkafs.5
     run -1 "$BATS_TEST_DIRNAME/errnos"
     for expected in 'plans.c names EMLINK' 'plans.c names EHOSTDOWN' 'quorum.c names EPROTO'; do

@@ -7,7 +7,7 @@
 #include "controller/admin/write.h"
 #include "controller/admin/writer.h"
 #include "controller/kafka/lookup.h"
-#include "controller/readers/acls.h"
+#include "controller/admin/readers/acls.h"
 #include "fs/base/text.h"
 
 /* ---- new entries ---- */

@@ -6,7 +6,7 @@
 #include "controller/admin/write_polls.h"
 #include "controller/kafka/acl_host.h"
 #include "controller/kafka/lookup.h"
-#include "controller/readers/settings.h"
+#include "controller/admin/readers/settings.h"
 #include "fs/base/text.h"
 #include "fs/tree/file_name.h"
 

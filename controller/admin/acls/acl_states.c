@@ -1,7 +1,7 @@
 #include "controller/admin/acls/acl_states.h"
 
 #include "controller/admin/write.h"
-#include "controller/readers/acls.h"
+#include "controller/admin/readers/acls.h"
 
 static void note_failure(AclStates *s, struct failure failure)
 {

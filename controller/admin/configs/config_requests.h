@@ -1,6 +1,6 @@
 #pragma once
 /* Builds the Kafka requests that change the keys of one entity below /config. */
-#include "controller/client/messages.h"
+#include "controller/remote/client/messages.h"
 #include "controller/config/credential.h"
 #include "controller/config/entity.h"
 

@@ -7,7 +7,7 @@
 #include "controller/admin/confirm/held_writes.h"
 #include "controller/config/java_text.h"
 #include "controller/kafka/lookup.h"
-#include "controller/readers/fields.h"
+#include "controller/kafka/fields.h"
 #include "fs/base/clock.h"
 #include "fs/base/text.h"
 #include "fs/base/units.h"

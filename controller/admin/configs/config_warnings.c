@@ -6,7 +6,7 @@
 #include "controller/config/likely_name.h"
 #include "controller/config/node_name.h"
 #include "controller/kafka/lookup.h"
-#include "controller/moves/throttle_ledger.h"
+#include "controller/admin/moves/throttle_ledger.h"
 #include "fs/base/text.h"
 
 /* Returns whether a warning can offer a command that sets this value. */

@@ -4,9 +4,9 @@
 #include "controller/admin/configs/min_isr_write.h"
 #include "controller/admin/write_polls.h"
 #include "controller/kafka/lookup.h"
-#include "controller/readers/fallback.h"
-#include "controller/readers/settings.h"
-#include "controller/readers/unclean.h"
+#include "controller/admin/readers/fallback.h"
+#include "controller/admin/readers/settings.h"
+#include "controller/admin/readers/unclean.h"
 #include "fs/tree/path.h"
 
 /* One broker's default for one key: as stored, as the broker uses it now, and after the write. NULL means unknown. */

@@ -7,7 +7,7 @@
 #include "controller/config/topic_config.h"
 #include "controller/kafka/dialect.h"
 #include "controller/kafka/lookup.h"
-#include "controller/readers/fallback.h"
+#include "controller/admin/readers/fallback.h"
 #include "fs/base/explain.h"
 #include "fs/tree/path.h"
 

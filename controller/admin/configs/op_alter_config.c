@@ -18,7 +18,7 @@
 #include "controller/config/node_name.h"
 #include "controller/config/saved_secret.h"
 #include "controller/kafka/znode_edits.h"
-#include "controller/readers/unclean.h"
+#include "controller/admin/readers/unclean.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"

@@ -4,9 +4,9 @@
 #include "controller/admin/write_polls.h"
 #include "controller/config/value.h"
 #include "controller/kafka/lookup.h"
-#include "controller/readers/fallback.h"
-#include "controller/readers/settings.h"
-#include "controller/readers/unclean.h"
+#include "controller/admin/readers/fallback.h"
+#include "controller/admin/readers/settings.h"
+#include "controller/admin/readers/unclean.h"
 
 /* The next four functions return whether `then` is worse than `now`. Both values are as Kafka prints them. */
 

@@ -4,10 +4,10 @@
 #include <string.h>
 #include "controller/admin/configs/min_isr_write.h"
 #include "controller/kafka/json.h"
-#include "controller/readers/broker_reads.h"
-#include "controller/readers/disk_space.h"
-#include "controller/readers/fallback.h"
-#include "controller/readers/settings.h"
+#include "controller/admin/readers/broker_reads.h"
+#include "controller/admin/readers/disk_space.h"
+#include "controller/admin/readers/fallback.h"
+#include "controller/admin/readers/settings.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
 

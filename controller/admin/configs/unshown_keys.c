@@ -2,7 +2,7 @@
 
 #include "controller/config/nearest.h"
 #include "controller/kafka/lookup.h"
-#include "controller/readers/settings.h"
+#include "controller/admin/readers/settings.h"
 #include "fs/base/text.h"
 
 static void check_topic(const struct admin *a, const struct entity_update *u, const GPtrArray *keys,

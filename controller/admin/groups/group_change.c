@@ -4,8 +4,8 @@
 #include <string.h>
 #include "controller/admin/record.h"
 #include "controller/admin/undo.h"
-#include "controller/readers/group_barrier.h"
-#include "controller/readers/groups.h"
+#include "controller/admin/readers/group_barrier.h"
+#include "controller/admin/readers/groups.h"
 #include "fs/base/text.h"
 
 static bool only_deletes_offsets(const position_list *positions)

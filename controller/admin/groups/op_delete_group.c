@@ -3,9 +3,9 @@
 #include "controller/admin/groups/group_change.h"
 #include "controller/admin/record.h"
 #include "controller/admin/undo.h"
-#include "controller/readers/groups.h"
-#include "controller/readers/live.h"
-#include "controller/readers/stored_groups.h"
+#include "controller/admin/readers/groups.h"
+#include "controller/admin/readers/live.h"
+#include "controller/admin/readers/stored_groups.h"
 
 #define HIDDEN "this user cannot describe all topics, so Kafka may hide some of the group's offsets"
 

@@ -3,9 +3,9 @@
 #include "controller/admin/groups/group_change.h"
 #include "controller/admin/record.h"
 #include "controller/admin/undo.h"
-#include "controller/readers/groups.h"
-#include "controller/readers/live.h"
-#include "controller/readers/stored_groups.h"
+#include "controller/admin/readers/groups.h"
+#include "controller/admin/readers/live.h"
+#include "controller/admin/readers/stored_groups.h"
 #include "fs/base/clock.h"
 #include "fs/base/text.h"
 

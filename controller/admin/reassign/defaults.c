@@ -2,8 +2,8 @@
  * fewer messages than those of the old brokers. */
 #include "controller/admin/configs/protected_keys.h"
 #include "controller/admin/reassign/reassign.h"
-#include "controller/readers/fallback.h"
-#include "controller/readers/settings.h"
+#include "controller/admin/readers/fallback.h"
+#include "controller/admin/readers/settings.h"
 #include "fs/base/text.h"
 
 /* One broker's defaults for the configs that decide how messages are kept (protected_keys). NULL means unknown. */

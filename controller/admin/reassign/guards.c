@@ -2,7 +2,7 @@
 #include "controller/admin/configs/min_isr_write.h"
 #include "controller/admin/reassign/reassign.h"
 #include "controller/kafka/json.h"
-#include "controller/readers/settings.h"
+#include "controller/admin/readers/settings.h"
 #include "fs/base/text.h"
 #include "fs/tree/file_name.h"
 

@@ -5,7 +5,7 @@
  * dead broker stays in the ISR until its session ends. So the brokers of those replicas, the keepers, must respond.
  */
 #include "controller/admin/reassign/reassign.h"
-#include "controller/readers/broker_reads.h"
+#include "controller/admin/readers/broker_reads.h"
 
 /* Returns the replicas that Kafka deletes without waiting for a copy. It deletes the added replicas of a running move
  * as soon as a new target drops them, or as soon as it gets the cancel that must precede that target. */

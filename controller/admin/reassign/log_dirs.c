@@ -3,7 +3,7 @@
 #include <string.h>
 #include "controller/admin/write.h"
 #include "controller/kafka/lookup.h"
-#include "controller/readers/inventory.h"
+#include "controller/admin/readers/inventory.h"
 #include "fs/base/text.h"
 
 /* The log dir that the plan names for one replica. The strings belong to the plan's JSON. */

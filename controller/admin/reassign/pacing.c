@@ -2,7 +2,7 @@
  * each replica that is being copied to it takes one. On KRaft, the number of moving partitions is limited too. */
 #include "controller/admin/reassign/reassign.h"
 #include "controller/admin/record.h"
-#include "controller/moves/pacer.h"
+#include "controller/admin/moves/pacer.h"
 #include "fs/base/clock.h"
 
 /* Returns whether the partition already has the move's target and is not moving. It must also be missing from `listed`,

@@ -9,8 +9,8 @@
  */
 #include "controller/admin/reassign/moves.h"
 #include "controller/admin/reassign/mover/mover.h"
-#include "controller/plans/space.h"
-#include "controller/readers/unclean.h"
+#include "controller/admin/plans/space.h"
+#include "controller/admin/readers/unclean.h"
 
 enum batch_kind {
     BATCH_PLAN,    /* A user's plan, subject to the mount's throttle and max_moves. */

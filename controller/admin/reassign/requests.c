@@ -1,7 +1,7 @@
 /* Starts and cancels moves on kafka://, with AlterPartitionReassignments. */
 #include "controller/admin/reassign/reassign.h"
 #include "controller/admin/record.h"
-#include "controller/bootstrap/poller.h"
+#include "controller/remote/bootstrap/poller.h"
 
 static bool tree_shows_moves(struct mirror *tree, const void *arg)
 {

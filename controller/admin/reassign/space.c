@@ -1,6 +1,6 @@
 /* Checks whether the new replicas of a written plan fit on the brokers' disks. */
 #include "controller/admin/reassign/reassign.h"
-#include "controller/readers/disk_space.h"
+#include "controller/admin/readers/disk_space.h"
 
 /* A partition whose new replicas may still need disk space, because of this write or of an earlier move. */
 struct transfer {

@@ -1,8 +1,8 @@
 /* Sums up a reassignment plan: what it copies, under which limits, and what it does to brokers and racks. */
 #include <inttypes.h>
 #include "controller/admin/reassign/reassign.h"
-#include "controller/plans/placement.h"
-#include "controller/plans/usable_brokers.h"
+#include "controller/admin/plans/placement.h"
+#include "controller/admin/plans/usable_brokers.h"
 #include "fs/base/units.h"
 
 /* Replicas that are copied, or that a broker gains or loses. */

@@ -3,7 +3,7 @@
 #include <string.h>
 #include "controller/admin/staging/staged_lines.h"
 #include "controller/admin/staging/staging.h"
-#include "controller/readers/inventory.h"
+#include "controller/admin/readers/inventory.h"
 
 struct staging {
     enum staged_kind kind;

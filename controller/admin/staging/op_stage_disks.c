@@ -4,7 +4,7 @@
 #include "controller/admin/staging/staged_lines.h"
 #include "controller/admin/staging/staging.h"
 #include "controller/kafka/znode_edits.h"
-#include "controller/readers/inventory.h"
+#include "controller/admin/readers/inventory.h"
 #include "fs/base/text.h"
 
 struct staging {

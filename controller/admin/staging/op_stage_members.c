@@ -4,8 +4,8 @@
 #include "controller/admin/groups/group_change.h"
 #include "controller/admin/staging/staged_lines.h"
 #include "controller/admin/staging/staging.h"
-#include "controller/readers/groups.h"
-#include "controller/readers/stored_groups.h"
+#include "controller/admin/readers/groups.h"
+#include "controller/admin/readers/stored_groups.h"
 
 #define LIVE_ADVICE "The members of this one are its running consumers"
 

@@ -3,7 +3,7 @@
  * reason, which the caller frees. Pure. */
 #include "controller/admin/line_fields.h"
 #include "controller/kafka/staged.h"
-#include "controller/readers/group.h"
+#include "controller/admin/readers/group.h"
 
 /* ---- `topics/T/offsets` and `tables/replicas` ---- */
 

@@ -13,7 +13,7 @@
 #include "controller/config/value.h"
 #include "controller/kafka/json.h"
 #include "controller/kafka/znode_edits.h"
-#include "controller/readers/settings.h"
+#include "controller/admin/readers/settings.h"
 #include "fs/base/text.h"
 #include "fs/tree/file_name.h"
 #include "fs/tree/path.h"

@@ -8,7 +8,7 @@
 #include "controller/admin/undo.h"
 #include "controller/admin/writer.h"
 #include "controller/kafka/staged.h"
-#include "controller/readers/groups.h"
+#include "controller/admin/readers/groups.h"
 #include "fs/base/clock.h"
 #include "fs/base/text.h"
 #include "fs/base/units.h"

@@ -6,7 +6,7 @@
 #include "controller/admin/undo.h"
 #include "controller/admin/writer.h"
 #include "controller/kafka/znode_edits.h"
-#include "controller/readers/settings.h"
+#include "controller/admin/readers/settings.h"
 #include "fs/base/units.h"
 #include "fs/tree/path.h"
 

@@ -3,7 +3,7 @@
 #include "controller/admin/configs/config_requests.h"
 #include "controller/admin/configs/min_isr_write.h"
 #include "controller/admin/configs/unshown_keys.h"
-#include "controller/bootstrap/reader.h"
+#include "controller/remote/bootstrap/reader.h"
 #include "fs/base/text.h"
 
 /* ---- building requests ---- */

@@ -3,9 +3,9 @@
 #include <string.h>
 #include "controller/admin/reassign/mover/mover.h"
 #include "controller/admin/topics/partition_limits.h"
-#include "controller/moves/throttle_ledger.h"
-#include "controller/readers/settings.h"
-#include "controller/readers/topic_definition.h"
+#include "controller/admin/moves/throttle_ledger.h"
+#include "controller/admin/readers/settings.h"
+#include "controller/admin/readers/topic_definition.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
 #include "fs/tree/file_name.h"

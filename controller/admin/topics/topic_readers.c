@@ -2,10 +2,10 @@
 
 #include <string.h>
 #include "controller/admin/write.h"
-#include "controller/readers/groups.h"
-#include "controller/readers/hidden_topics.h"
-#include "controller/readers/stored_groups.h"
-#include "controller/readers/topic_users.h"
+#include "controller/admin/readers/groups.h"
+#include "controller/admin/readers/hidden_topics.h"
+#include "controller/admin/readers/stored_groups.h"
+#include "controller/admin/readers/topic_users.h"
 #include "fs/base/clock.h"
 #include "fs/base/text.h"
 

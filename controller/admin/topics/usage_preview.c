@@ -4,7 +4,7 @@
 #include <string.h>
 #include "controller/admin/write.h"
 #include "controller/kafka/lookup.h"
-#include "controller/readers/fields.h"
+#include "controller/kafka/fields.h"
 #include "fs/base/clock.h"
 #include "fs/base/units.h"
 

@@ -2,7 +2,7 @@
 /* Describes the usage of topics (messages, last write, consumer groups) for the preview of a write. It also "binds"
  * facts about topics: the write's confirmation fails if a bound fact is new or has changed (confirm/review.h). */
 #include "controller/admin/confirm/review.h"
-#include "controller/readers/topic_usage.h"
+#include "controller/admin/readers/topic_usage.h"
 
 #define CLONE_TIMES "a clone knows at most the last write of each partition"
 

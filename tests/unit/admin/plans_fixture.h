@@ -2,7 +2,7 @@
 /* A small cluster as plain numbers, its tree, and what a plan does to it. */
 #include <string.h>
 #include "controller/kafka/lookup.h"
-#include "controller/plans/plans.h"
+#include "controller/admin/plans/plans.h"
 
 enum { MAX_BROKERS = 12, MAX_PARTITIONS = 400 };
 enum condition { USABLE, CORDONED, DOWN };

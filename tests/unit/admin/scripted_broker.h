@@ -1,7 +1,7 @@
 #pragma once
 /* A clock and responses for a test that defines __wrap_client_ask(). Its JSON has ' for ". */
-#include "controller/bootstrap/poller.h"
-#include "controller/client/messages.h"
+#include "controller/remote/bootstrap/poller.h"
+#include "controller/remote/client/messages.h"
 #include "tests/fixture/wire_json.h"
 #include "tests/unit/admin/admin_fixture.h"
 

@@ -3,7 +3,7 @@
 #include "controller/admin/confirm/held_writes.h"
 #include "controller/kafka/lookup.h"
 #include "controller/admin/configs/protected_keys.h"
-#include "controller/namespace/schema.h"
+#include "controller/mount/namespace/schema.h"
 #include "fs/base/explain.h"
 #include "tests/unit/admin/admin_fixture.h"
 

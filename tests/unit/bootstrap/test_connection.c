@@ -4,9 +4,9 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <cmocka.h>
-#include "controller/client/connection.h"
-#include "controller/bootstrap/reader.h"
-#include "controller/bootstrap/schedule.h"
+#include "controller/remote/client/connection.h"
+#include "controller/remote/bootstrap/reader.h"
+#include "controller/remote/bootstrap/schedule.h"
 #include "fs/tree/mirror.h"
 
 enum { BROKERS = 3, DEAD = -1 };

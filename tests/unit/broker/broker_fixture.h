@@ -9,7 +9,7 @@
 #include <glib.h>
 #include <stdio.h>
 #include <string.h>
-#include "controller/broker/broker.h"
+#include "controller/brokers/broker/broker.h"
 #include "controller/kafka/znodes.h"
 
 #pragma GCC diagnostic ignored "-Wunused-function" /* each test uses what it needs */

@@ -8,7 +8,7 @@
 #include <errno.h>
 #include <string.h>
 #include <time.h>
-#include "controller/check/report.h"
+#include "controller/diagnosis/check/report.h"
 #include "controller/kafka/znodes.h"
 #include "fs/tree/path.h"
 #include "tests/fixture/saved_text.h"

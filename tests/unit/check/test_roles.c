@@ -6,8 +6,8 @@
 #include <cmocka.h>
 
 #include <string.h>
-#include "controller/check/report.h"
-#include "controller/check/survey.h"
+#include "controller/diagnosis/check/report.h"
+#include "controller/diagnosis/check/survey.h"
 #include "tests/fixture/saved_text.h"
 
 #define ID "Rk3Jd7gWSxKJ1mR0yv0q9A"

@@ -10,8 +10,8 @@
 #include <cmocka.h>
 
 #include <string.h>
-#include "controller/check/rule.h"
-#include "controller/check/survey.h"
+#include "controller/diagnosis/check/rule.h"
+#include "controller/diagnosis/check/survey.h"
 #include "tests/fixture/saved_text.h"
 #include "tests/unit/check/check_tree.h"
 
@@ -155,7 +155,7 @@ static gboolean has_name(gconstpointer rule, gconstpointer name)
 /* A table that no test tree reaches would be missing from the page, so compare with the entries in the sources. */
 static void test_every_rule_is_collected(void **state)
 {
-    static const char sources[] = SOURCE_ROOT "/controller/check";
+    static const char sources[] = SOURCE_ROOT "/controller/diagnosis/check";
     g_autoptr(GRegex) entry = g_regex_new("\"([^\"\\s]+)\",\\s*(\\.level = )?CHECK_(ERROR|KRAFT|NOTE)\\b", 0, 0, NULL);
     g_autoptr(GDir) dir = g_dir_open(sources, 0, NULL);
     guint entries = 0;

@@ -9,8 +9,8 @@
 #include <string.h>
 #include <unistd.h>
 #include "controller/kafka/requests.h"
-#include "controller/wire/header.h"
-#include "controller/wire/messages.h"
+#include "controller/kafka/wire/header.h"
+#include "controller/kafka/wire/messages.h"
 
 struct connection {
     struct broker *broker;

@@ -4,7 +4,7 @@
 #include <pthread.h>
 #include <stdatomic.h>
 #include <stdint.h>
-#include "controller/client/request.h"
+#include "controller/remote/client/request.h"
 
 enum behaviour {
     GOOD,

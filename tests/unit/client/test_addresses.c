@@ -4,8 +4,8 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <cmocka.h>
-#include "controller/client/client.h"
-#include "controller/wire/messages.h"
+#include "controller/remote/client/client.h"
+#include "controller/kafka/wire/messages.h"
 #include "tests/fixture/addresses.h"
 #include "tests/unit/client/mock_broker.h"
 

@@ -11,9 +11,9 @@
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
-#include "controller/client/client.h"
-#include "controller/client/peer.h"
-#include "controller/wire/messages.h"
+#include "controller/remote/client/client.h"
+#include "controller/remote/client/peer.h"
+#include "controller/kafka/wire/messages.h"
 #include "tests/unit/client/mock_broker.h"
 
 #define SASL "security.protocol=SASL_PLAINTEXT\n"

@@ -4,8 +4,8 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <cmocka.h>
-#include "controller/client/greeting.h"
-#include "controller/wire/messages.h"
+#include "controller/remote/client/greeting.h"
+#include "controller/kafka/wire/messages.h"
 
 enum { ABSENT = -1 };
 

@@ -6,8 +6,8 @@
 #include <cmocka.h>
 #include <netinet/in.h>
 #include <unistd.h>
-#include "controller/client/peer_core.h"
-#include "controller/wire/messages.h"
+#include "controller/remote/client/peer_core.h"
+#include "controller/kafka/wire/messages.h"
 #include "fs/base/properties.h"
 #include "tests/fixture/addresses.h"
 #include "tests/unit/client/mock_broker.h"

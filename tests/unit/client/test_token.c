@@ -9,7 +9,7 @@
 #include <signal.h>
 #include <sys/wait.h>
 #include <unistd.h>
-#include "controller/client/token.h"
+#include "controller/remote/client/token.h"
 
 static int64_t now_ms = 1;
 gint64 __wrap_g_get_monotonic_time(void);

@@ -7,7 +7,7 @@
 
 #include <errno.h>
 #include <string.h>
-#include "controller/clone/clone.h"
+#include "controller/program/clone/clone.h"
 #include "tests/fixture/saved_text.h"
 
 #define ID "AAAAAAAAQACAAAAAAAAAAA"

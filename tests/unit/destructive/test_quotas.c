@@ -1,9 +1,9 @@
 /* --apply sends more quotas than one request takes. */
 #include <glib/gstdio.h>
 #include <string.h>
-#include "controller/namespace/policy.h"
-#include "controller/repository/apply.h"
-#include "controller/repository/parse.h"
+#include "controller/mount/namespace/policy.h"
+#include "controller/program/repository/apply.h"
+#include "controller/program/repository/parse.h"
 #include "tests/fixture/fake/mount.h"
 
 enum { FIRST = 1000, CLIENTS = MAX_BATCH + 2 };

@@ -1,11 +1,11 @@
 /* Kafka refuses a Deny, and stores the other entries of the same request. A mount and --apply must take them back. */
 #include <glib/gstdio.h>
 #include <string.h>
-#include "controller/bootstrap/poller.h"
+#include "controller/remote/bootstrap/poller.h"
 #include "controller/kafka/lookup.h"
-#include "controller/namespace/policy.h"
-#include "controller/repository/apply.h"
-#include "controller/repository/parse.h"
+#include "controller/mount/namespace/policy.h"
+#include "controller/program/repository/apply.h"
+#include "controller/program/repository/parse.h"
 #include "fs/base/clock.h"
 #include "tests/fixture/fake/mount.h"
 

@@ -1,7 +1,7 @@
 /* Deleting topics. A request names each topic by its id alone. */
 #include "controller/admin/write.h"
 #include "controller/kafka/lookup.h"
-#include "controller/namespace/policy.h"
+#include "controller/mount/namespace/policy.h"
 #include "tests/fixture/fake/mount.h"
 
 #define MARKERS "/admin/delete_topics"

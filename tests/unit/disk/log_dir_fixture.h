@@ -17,8 +17,8 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
-#include "controller/disk/log_dir.h"
-#include "controller/disk/log_names.h"
+#include "controller/brokers/disk/log_dir.h"
+#include "controller/brokers/disk/log_names.h"
 
 #pragma GCC diagnostic ignored "-Wunused-function" /* each test uses what it needs */
 

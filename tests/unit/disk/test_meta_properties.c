@@ -7,7 +7,7 @@
 #include <glib.h>
 #include <string.h>
 #include <unistd.h>
-#include "controller/disk/meta_properties.h"
+#include "controller/brokers/disk/meta_properties.h"
 #include "controller/kafka/properties.h"
 
 #define CLUSTER "AAAAAAAAAAAAAAAAAAAAAQ"

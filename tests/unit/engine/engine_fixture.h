@@ -13,12 +13,12 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include "controller/engine/engine.h"
-#include "controller/engine/properties_file.h"
-#include "controller/engine/known_brokers.h"
-#include "controller/disk/log_dir.h"
+#include "controller/brokers/engine/engine.h"
+#include "controller/brokers/engine/properties_file.h"
+#include "controller/brokers/engine/known_brokers.h"
+#include "controller/brokers/disk/log_dir.h"
 #include "controller/kafka/znodes.h"
-#include "controller/engine/controller_thread.h"
+#include "controller/brokers/engine/controller_thread.h"
 #include "fs/store/local/local.h"
 #include "controller/kafka/group_znodes.h"
 #include "fs/tree/mirror.h"

@@ -8,8 +8,8 @@
 #include <errno.h>
 #include <glib/gstdio.h>
 #include <string.h>
-#include "controller/engine/properties_file.h"
-#include "controller/engine/cluster_files.h"
+#include "controller/brokers/engine/properties_file.h"
+#include "controller/brokers/engine/cluster_files.h"
 #include "tests/fixture/dialects.h"
 
 static char *dir;

@@ -11,7 +11,7 @@
 #include "controller/kafka/group_znodes.h"
 #include "controller/kafka/properties.h"
 #include "controller/kafka/znodes.h"
-#include "controller/engine/controller_thread.h"
+#include "controller/brokers/engine/controller_thread.h"
 #include "fs/store/local/local.h"
 #include "tests/fixture/memory_store.h"
 #include "tests/fixture/state_text.h"

@@ -5,7 +5,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 #include <semaphore.h>
-#include "controller/ensemble/awaited.h"
+#include "controller/admin/ensemble/awaited.h"
 #include "tests/fixture/memory_tree.h"
 
 #define T "/brokers/topics/t"

@@ -1,8 +1,8 @@
 /* --run starts without the configs, quotas and ACLs. What has not been read must never count as absent. */
 #include "controller/admin/write.h"
-#include "controller/bootstrap/update.h"
+#include "controller/remote/bootstrap/update.h"
 #include "controller/kafka/lookup.h"
-#include "controller/namespace/policy.h"
+#include "controller/mount/namespace/policy.h"
 #include "tests/fixture/fake/mount.h"
 
 #define MOVE "{\"partitions\":[{\"topic\":\"orders\",\"partition\":0,\"replicas\":[3,2]}]}"

@@ -1,5 +1,5 @@
 /* Probes cover every partition, and leave few errors and denials in the brokers' metrics and logs. */
-#include "controller/client/results.h"
+#include "controller/remote/client/results.h"
 #include <string.h>
 #include "tests/fixture/fake/mount.h"
 

@@ -1,7 +1,7 @@
 /* One reading of the cluster answers for several files. Each must get what its own reading would have found. */
 #include <errno.h>
 #include <semaphore.h>
-#include "controller/readers/fetch.h"
+#include "controller/admin/readers/fetch.h"
 #include "fs/tree/policy.h"
 #include "tests/fixture/fake/mount.h"
 #include "tests/fixture/state_text.h"

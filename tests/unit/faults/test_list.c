@@ -7,7 +7,7 @@
 
 #include <errno.h>
 #include <string.h>
-#include "controller/faults/faults.h"
+#include "controller/brokers/faults/faults.h"
 
 static const struct served_request requests[] = {{.name = "Metadata", .names_topics = true},
         {.name = "OffsetFetch", .names_topics = true, .names_groups = true}, {.name = "ListGroups"}};

@@ -1,6 +1,6 @@
 /* The rules about consumers, with clients and topics for which an offset is not simply a message. */
 #include <errno.h>
-#include "controller/readers/unread_offsets.h"
+#include "controller/admin/readers/unread_offsets.h"
 #include "tests/unit/health/problems.h"
 
 #define GROUP_STATUS "/.state/groups/g/status"

@@ -1,6 +1,6 @@
 /* The rules about consumers. */
 #include <errno.h>
-#include "controller/state/health_options.h"
+#include "controller/mount/state/health_options.h"
 #include "tests/unit/health/problems.h"
 
 /* Ages are measured by the real clock, so this is how long a test may take. */

@@ -1,6 +1,6 @@
 /* A request that fails must give no all-clear, no false alarm, and no row that outlasts the failure. */
 #include <errno.h>
-#include "controller/client/messages.h"
+#include "controller/remote/client/messages.h"
 #include "tests/unit/health/problems.h"
 
 enum fault { LOST, UNSUPPORTED, REFUSED, BUSY, OMITTED, FAULTS };

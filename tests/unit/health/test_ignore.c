@@ -4,8 +4,8 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <cmocka.h>
-#include "controller/health/ignore.h"
-#include "controller/health/problems.h"
+#include "controller/diagnosis/health/ignore.h"
+#include "controller/diagnosis/health/problems.h"
 
 static bool ignores(const char *text, const char *subject)
 {

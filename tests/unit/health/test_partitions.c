@@ -1,6 +1,6 @@
 /* The rules about topics, and the minimum that the lists and `safe_to_stop` use. */
 #include <errno.h>
-#include "controller/moves/reconciler.h"
+#include "controller/admin/moves/reconciler.h"
 #include "tests/unit/health/problems.h"
 
 #define LIST "/.state/partitions/"

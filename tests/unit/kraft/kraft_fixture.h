@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 #include <glib.h>
-#include "controller/kraft/kraft.h"
+#include "controller/remote/kraft/kraft.h"
 #include "tests/fixture/metadata_log.h"
 
 struct follower {

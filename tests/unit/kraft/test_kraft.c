@@ -3,8 +3,8 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include "controller/kraft/batch_file.h"
-#include "controller/kraft/record_json.h"
+#include "controller/remote/kraft/batch_file.h"
+#include "controller/remote/kraft/record_json.h"
 #include "fs/base/text.h"
 
 static char *const *samples; /* directories; each has a log, snapshots, and what Kafka's own decoder says of the log */

@@ -4,8 +4,8 @@
 #include <errno.h>
 #include <string.h>
 #include <unistd.h>
-#include "controller/client/client.h"
-#include "controller/wire/messages.h"
+#include "controller/remote/client/client.h"
+#include "controller/kafka/wire/messages.h"
 #include "tests/fixture/store_step.h"
 
 static struct client_question *question; /* the open one */

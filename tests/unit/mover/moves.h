@@ -1,7 +1,7 @@
 #pragma once
 /* Plans and throttles on the fake cluster. */
 #include <string.h>
-#include "controller/moves/reconciler.h"
+#include "controller/admin/moves/reconciler.h"
 #include "tests/fixture/fake/handlers.h"
 #include "tests/fixture/fake/mount.h"
 #include "tests/fixture/fake/request_text.h"

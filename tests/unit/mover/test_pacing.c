@@ -1,6 +1,6 @@
 /* max_moves on a live cluster, and how long `.state/settled` waits. The six partitions of t begin on broker 1. */
 #include "controller/admin/reassign/mover/mover.h"
-#include "controller/namespace/policy.h"
+#include "controller/mount/namespace/policy.h"
 #include "tests/unit/mover/moves.h"
 
 #define ALL "0:2 1:2 2:2 3:2 4:2 5:2"

@@ -1,6 +1,6 @@
 /* The wait of --run for its throttled moves. */
 #include "controller/admin/reassign/mover/mover.h"
-#include "controller/namespace/policy.h"
+#include "controller/mount/namespace/policy.h"
 #include "fs/base/clock.h"
 #include "tests/unit/mover/throttled.h"
 

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 #include "controller/kafka/dialect.h"
-#include "controller/moves/move_queue.h"
+#include "controller/admin/moves/move_queue.h"
 #include "fs/tree/path.h"
 #include "tests/fixture/seed.h"
 

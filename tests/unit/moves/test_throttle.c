@@ -8,8 +8,8 @@
 
 #include <cmocka.h>
 #include "controller/kafka/lookup.h"
-#include "controller/moves/throttle_ledger.h"
-#include "controller/moves/throttle_rate.h"
+#include "controller/admin/moves/throttle_ledger.h"
+#include "controller/admin/moves/throttle_rate.h"
 #include "tests/fixture/seed.h"
 
 static GRand *dice;

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 #include "controller/kafka/lookup.h"
-#include "controller/moves/throttle_ledger.h"
+#include "controller/admin/moves/throttle_ledger.h"
 #include "tests/fixture/seed.h"
 
 #define BROKER "/config/brokers/2"

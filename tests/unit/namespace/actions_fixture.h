@@ -8,9 +8,9 @@
 
 #include <errno.h>
 #include <string.h>
-#include "controller/namespace/actions.h"
-#include "controller/namespace/paths.h"
-#include "controller/namespace/policy.h"
+#include "controller/mount/namespace/actions.h"
+#include "controller/mount/namespace/paths.h"
+#include "controller/mount/namespace/policy.h"
 
 #pragma GCC diagnostic ignored "-Wunused-function" /* each test uses what it needs */
 

@@ -6,8 +6,8 @@
 #include <stdint.h>
 #include <cmocka.h>
 #include "controller/kafka/lookup.h"
-#include "controller/namespace/acl_text.h"
-#include "controller/namespace/password_text.h"
+#include "controller/mount/namespace/acl_text.h"
+#include "controller/mount/namespace/password_text.h"
 #include "tests/fixture/config_write.h"
 #include "tests/fixture/dialects.h"
 #include "tests/fixture/seed.h"

@@ -1,6 +1,6 @@
 /* Walks the table of paths, so that a row with a forgotten or contradictory column fails. */
-#include "controller/namespace/config_text.h"
-#include "controller/state/table.h"
+#include "controller/mount/namespace/config_text.h"
+#include "controller/mount/state/table.h"
 #include "tests/fixture/dialects.h"
 #include "tests/unit/namespace/actions_fixture.h"
 

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include <glib.h>
-#include "controller/plans/placement.h"
+#include "controller/admin/plans/placement.h"
 
 static void assert_row(const struct placement *p, uint32_t start, uint32_t shift, int32_t first, int32_t partition,
         const int32_t *want, size_t factor)

@@ -5,7 +5,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <cmocka.h>
-#include "controller/namespace/config_text.h"
+#include "controller/mount/namespace/config_text.h"
 #include "tests/fixture/config_write.h"
 #include "tests/fixture/dialects.h"
 

@@ -9,10 +9,10 @@
 #include <errno.h>
 #include <string.h>
 #include <time.h>
-#include "controller/namespace/config_text.h"
+#include "controller/mount/namespace/config_text.h"
 #include "tests/fixture/config_write.h"
-#include "controller/namespace/policy.h"
-#include "controller/namespace/schema.h"
+#include "controller/mount/namespace/policy.h"
+#include "controller/mount/namespace/schema.h"
 #include "tests/fixture/dialects.h"
 
 #define TOPIC "/brokers/topics/t"

@@ -5,7 +5,7 @@
 #include <stddef.h>
 #include <stdlib.h>
 #include <cmocka.h>
-#include "controller/readers/fetch.h"
+#include "controller/admin/readers/fetch.h"
 
 enum { SMALL = 100, LARGE = 1000000 };
 

@@ -6,7 +6,7 @@
 #include <cmocka.h>
 #include <limits.h>
 #include <string.h>
-#include "controller/readers/probe_ids.h"
+#include "controller/admin/readers/probe_ids.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
 

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "controller/repository/order.h"
+#include "controller/program/repository/order.h"
 
 enum { ROUNDS = 2000, ALL = 2, READ = 3, WRITE = 4, DESCRIBE = 8 };
 

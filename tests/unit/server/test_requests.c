@@ -13,9 +13,9 @@
 #include <unistd.h>
 #include "controller/kafka/json.h"
 #include "controller/kafka/znode_edits.h"
-#include "controller/kraft/record_json.h"
-#include "controller/wire/header.h"
-#include "controller/wire/messages.h"
+#include "controller/remote/kraft/record_json.h"
+#include "controller/kafka/wire/header.h"
+#include "controller/kafka/wire/messages.h"
 #include "fs/base/text.h"
 #include "tests/fixture/memory_cluster.h"
 #include "tests/fixture/wire_json.h"

@@ -1,6 +1,6 @@
 /* A request that a service has switched off is not a missing permission. */
 #include <string.h>
-#include "controller/client/messages.h"
+#include "controller/remote/client/messages.h"
 #include "tests/fixture/fake/mount.h"
 
 static int setup(void **state)

@@ -4,7 +4,7 @@
 #include <stddef.h>
 #include <cmocka.h>
 #include <glib/gstdio.h>
-#include "controller/source/source.h"
+#include "controller/program/source/source.h"
 
 static void expect_flags(struct source_options options, const char *expected)
 {

@@ -6,7 +6,7 @@
 #include <cmocka.h>
 
 #include <string.h>
-#include "controller/state/layout.h"
+#include "controller/mount/state/layout.h"
 
 static void columns_are_aligned_and_no_line_ends_with_a_space(void **state)
 {

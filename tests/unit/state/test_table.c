@@ -9,7 +9,7 @@
 #include <glib.h>
 #include <string.h>
 #include <semaphore.h>
-#include "controller/state/table.h"
+#include "controller/mount/state/table.h"
 #include "tests/fixture/state_text.h"
 
 static struct admin admin;

@@ -3,9 +3,9 @@
 
 #include <errno.h>
 #include <stdlib.h>
-#include "controller/client/request.h"
+#include "controller/remote/client/request.h"
 #include "controller/kafka/lookup.h"
-#include "controller/state/state_core.h"
+#include "controller/mount/state/state_core.h"
 #include "tests/fixture/memory_tree.h"
 #include "tests/fixture/state_text.h"
 

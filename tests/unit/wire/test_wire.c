@@ -7,9 +7,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "controller/wire/header.h"
-#include "controller/wire/messages.h"
-#include "controller/wire/records.h"
+#include "controller/kafka/wire/header.h"
+#include "controller/kafka/wire/messages.h"
+#include "controller/kafka/wire/records.h"
 #include "fs/base/text.h"
 
 static const char *recording; /* a line an exchange: request and response as hexadecimal digits */

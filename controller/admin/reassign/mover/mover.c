@@ -2,7 +2,7 @@
 
 #include <errno.h>
 #include "controller/admin/reassign/mover/mover_core.h"
-#include "controller/moves/pacer.h"
+#include "controller/admin/moves/pacer.h"
 #include "fs/base/clock.h"
 
 /* ---- events ---- */

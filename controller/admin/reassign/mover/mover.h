@@ -21,7 +21,7 @@
  *   unmount.c        the last cleanup, and the report of what stays in the cluster
  */
 #include "controller/admin/admin.h"
-#include "controller/moves/reconciler.h"
+#include "controller/admin/moves/reconciler.h"
 
 struct mover_config {
     const struct admin *admin; /* The mount's shared instance, and not the copy of a single write. */

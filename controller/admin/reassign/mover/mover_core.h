@@ -5,7 +5,7 @@
 #include <stdatomic.h>
 #include "controller/admin/reassign/mover/mover.h"
 #include "controller/admin/write.h"
-#include "controller/moves/throttle.h"
+#include "controller/admin/moves/throttle.h"
 
 enum semaphore { SEMAPHORE_FREE, SEMAPHORE_STEP, SEMAPHORE_WRITE };
 

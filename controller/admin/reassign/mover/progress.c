@@ -1,6 +1,6 @@
 /* Remembers moves until all of them have ended. Kafka forgets a move when it ends, but a progress bar must count it. */
 #include "controller/admin/reassign/mover/mover_core.h"
-#include "controller/readers/fields.h"
+#include "controller/kafka/fields.h"
 #include "fs/base/clock.h"
 
 /* Returns this mount's running and waiting moves (struct reassignment_entry). The caller holds the lock. */

@@ -1,7 +1,7 @@
 /* Waits for the moves that need this mount, because it must start them or remove their throttle. */
 #include "controller/admin/reassign/mover/mover_core.h"
-#include "controller/moves/backlog.h"
-#include "controller/moves/pacer.h"
+#include "controller/admin/moves/backlog.h"
+#include "controller/admin/moves/pacer.h"
 #include "fs/base/clock.h"
 
 enum { READ_MS = 5000, MIN_PAUSE_MS = 100, MAX_PAUSE_MS = 2000, MEASURE_MS = 5000, STALLED_MS = 60000 };

@@ -1,5 +1,0 @@
-#pragma once
-/* kafka://HOST[:PORT],...: a running cluster, through its bootstrap servers. */
-#include "controller/source/ops.h"
-
-extern const struct source_ops bootstrap_source_ops;
