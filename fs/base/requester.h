@@ -15,7 +15,7 @@ struct requester {
     bool exists; /* false for work that nobody has requested, such as the controller's */
     pid_t pid;   /* as FUSE names it; 0 if it is unknown */
     uid_t uid;
-    pid_t process;   /* of the thread `pid`; 0 until it is needed (fs/fuse/caller.h) */
+    pid_t process;   /* of the thread `pid`; 0 until it is needed (fs/fuse/callers/caller.h) */
     bool knows_tty;  /* `tty` has been looked up */
     tty_id tty;      /* its stderr */
     bool is_closing; /* it waits for a FLUSH, which can come from execve(2) (fs/fuse/callers/proc_files.h) */

@@ -3,7 +3,7 @@
 
 #include <errno.h>
 #include <string.h>
-#include "fs/fuse/snapshot.h"
+#include "fs/fuse/state/snapshot.h"
 
 #define BLOCK_SIZE 131072 /* what cp and cat read and write at a time */
 

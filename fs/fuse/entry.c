@@ -2,10 +2,10 @@
 
 #include <errno.h>
 #include <string.h>
-#include "fs/fuse/caller.h"
+#include "fs/fuse/callers/caller.h"
 #include "fs/fuse/name.h"
 #include "fs/fuse/refusal.h"
-#include "fs/fuse/virtual.h"
+#include "fs/fuse/state/virtual.h"
 #include "fs/tree/path.h"
 
 void entry_clear(struct entry *entry)

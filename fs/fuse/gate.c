@@ -4,11 +4,11 @@
 #include <fcntl.h>
 #include <string.h>
 #include "fs/fuse/callers/callers.h"
-#include "fs/fuse/first_read.h"
+#include "fs/fuse/cache/first_read.h"
 #include "fs/fuse/name.h"
-#include "fs/fuse/refresher.h"
+#include "fs/fuse/cache/refresher.h"
 #include "fs/fuse/refusal.h"
-#include "fs/fuse/virtual.h"
+#include "fs/fuse/state/virtual.h"
 #include "fs/tree/path.h"
 
 /* In the place of a name: all that the directory holds. */

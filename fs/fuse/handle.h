@@ -9,7 +9,7 @@
 #include "fs/base/requester.h"
 #include "fs/base/settle.h"
 #include "fs/fuse/inode.h"
-#include "fs/fuse/write_state.h"
+#include "fs/fuse/write/write_state.h"
 
 struct fuse_pollhandle;
 

@@ -1,8 +1,8 @@
 #include "fs/fuse/inode.h"
 
 #include <pthread.h>
-#include "fs/fuse/snapshot.h"
-#include "fs/fuse/virtual.h"
+#include "fs/fuse/state/snapshot.h"
+#include "fs/fuse/state/virtual.h"
 
 #define ROOT_INO 1
 #define OWN_NUMBERS (UINT64_C(1) << 63)

@@ -20,7 +20,7 @@
 #include <sys/stat.h>
 #include "fs/base/journal.h"
 #include "fs/fuse/callers/process.h"
-#include "fs/fuse/staging.h"
+#include "fs/fuse/write/staging.h"
 #include "fs/tree/policy.h"
 
 struct inode_table;

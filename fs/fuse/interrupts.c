@@ -3,7 +3,7 @@
 #include <errno.h>
 #include <unistd.h>
 #include "fs/base/clock.h"
-#include "fs/fuse/caller.h"
+#include "fs/fuse/callers/caller.h"
 
 enum { REPEAT_MS = 50, GRACE_MS = 1000 };
 

@@ -1,12 +1,12 @@
 /* Operations on attributes, and what sets them: chmod, truncate, touch; links; statfs. */
 #include <errno.h>
 #include <sys/statvfs.h>
-#include "fs/fuse/copy.h"
-#include "fs/fuse/edit.h"
+#include "fs/fuse/callers/copy.h"
+#include "fs/fuse/write/edit.h"
 #include "fs/fuse/name.h"
 #include "fs/fuse/refusal.h"
-#include "fs/fuse/virtual.h"
-#include "fs/fuse/write.h"
+#include "fs/fuse/state/virtual.h"
+#include "fs/fuse/write/write.h"
 
 /* Bytes in the store, by which the room for more znodes is estimated. */
 #define SMALL_ZNODE 512

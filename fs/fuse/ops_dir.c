@@ -1,10 +1,10 @@
 /* Operations on directories: lookup, forget, readdir. */
 #include <errno.h>
 #include "fs/fuse/callers/callers.h"
-#include "fs/fuse/copy.h"
+#include "fs/fuse/callers/copy.h"
 #include "fs/fuse/name.h"
-#include "fs/fuse/notify.h"
-#include "fs/fuse/virtual.h"
+#include "fs/fuse/cache/notify.h"
+#include "fs/fuse/state/virtual.h"
 #include "fs/tree/path.h"
 
 /* Cookies of a znode's directory: these three, then the children's inode numbers. Children are listed in the order of

@@ -5,12 +5,12 @@
 #include "fs/fuse/callers/callers.h"
 #include "fs/fuse/callers/programs.h"
 #include "fs/fuse/callers/writer.h"
-#include "fs/fuse/copy.h"
-#include "fs/fuse/notify.h"
+#include "fs/fuse/callers/copy.h"
+#include "fs/fuse/cache/notify.h"
 #include "fs/fuse/refusal.h"
-#include "fs/fuse/virtual.h"
-#include "fs/fuse/write.h"
-#include "fs/fuse/write_value.h"
+#include "fs/fuse/state/virtual.h"
+#include "fs/fuse/write/write.h"
+#include "fs/fuse/write/write_value.h"
 
 /* ---- open ---- */
 

@@ -2,14 +2,14 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
-#include "fs/fuse/caller.h"
+#include "fs/fuse/callers/caller.h"
 #include "fs/fuse/callers/callers.h"
 #include "fs/fuse/callers/temporary.h"
-#include "fs/fuse/copy.h"
-#include "fs/fuse/edit.h"
-#include "fs/fuse/notify.h"
+#include "fs/fuse/callers/copy.h"
+#include "fs/fuse/write/edit.h"
+#include "fs/fuse/cache/notify.h"
 #include "fs/fuse/refusal.h"
-#include "fs/fuse/virtual.h"
+#include "fs/fuse/state/virtual.h"
 
 static struct ruling judge(fuse_req_t req, enum operation_type type, const struct entry *entry, mode_t mode)
 {

@@ -1,8 +1,8 @@
 /* poll(2): of use for the journals, where it waits for the next line; all else is always ready. */
 #include <errno.h>
 #include <poll.h>
-#include "fs/fuse/notify.h"
-#include "fs/fuse/virtual.h"
+#include "fs/fuse/cache/notify.h"
+#include "fs/fuse/state/virtual.h"
 
 void op_poll(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi, struct fuse_pollhandle *ph)
 {

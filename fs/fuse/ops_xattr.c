@@ -3,7 +3,7 @@
 #include <errno.h>
 #include <string.h>
 #include <sys/xattr.h>
-#include "fs/fuse/caller.h"
+#include "fs/fuse/callers/caller.h"
 #include "fs/fuse/callers/programs.h"
 #include "fs/fuse/refusal.h"
 

@@ -3,7 +3,7 @@
 
 #include <errno.h>
 #include "fs/fuse/callers/writer.h"
-#include "fs/fuse/notify.h"
+#include "fs/fuse/cache/notify.h"
 
 double longest_name_of(const struct mount *m, const struct inode *i)
 {

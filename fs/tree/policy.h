@@ -26,7 +26,7 @@ enum path_flag {
     PATH_SECRET = 1 << 1,    /* Only the mount's owner may read it. */
     /* plan() never removes it. Where the effects of a write arrive by polling, the kernel may cache only such names. */
     PATH_PERMANENT = 1 << 2,
-    /* The cluster makes and writes the node by itself, which matters to a copy (fs/fuse/copy.h). */
+    /* The cluster makes and writes the node by itself, which matters to a copy (fs/fuse/callers/copy.h). */
     PATH_KEPT = 1 << 3,
     PATH_DATA_KEPT = 1 << 4,  /* The same holds for its `.data`, which is removed only with the directory. */
     PATH_SEQUENTIAL = 1 << 5, /* Creating this name makes the next sequential node. */
@@ -91,7 +91,7 @@ enum request_type {
 enum request_context {
     CONTEXT_TREE,  /* It is an ordinary change of a znode. */
     CONTEXT_STATE, /* Its path is in `.state`, and is not a znode of that name. */
-    CONTEXT_COPY,  /* A program copies a tree, and does not mean to change what the cluster keeps (fs/fuse/copy.h). */
+    CONTEXT_COPY,  /* A program copies a tree, and does not mean to change what the cluster keeps (fs/fuse/callers/copy.h). */
     CONTEXT_TEMPORARY, /* It removes a temporary file, which no guard protects (fs/fuse/callers/temporary.h). */
 };
 

@@ -1,9 +1,9 @@
 #include "fs/fuse/callers/callers.h"
 
 #include "fs/base/clock.h"
-#include "fs/fuse/caller.h"
+#include "fs/fuse/callers/caller.h"
 #include "fs/fuse/callers/rule.h"
-#include "fs/fuse/copy.h"
+#include "fs/fuse/callers/copy.h"
 
 struct callers {
     pthread_mutex_t lock; /* The mirror's lock may be taken under it. */

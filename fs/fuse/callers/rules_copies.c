@@ -1,4 +1,4 @@
-/* Programs that copy a tree into the mount. fs/fuse/copy.h describes how they race with the cluster. */
+/* Programs that copy a tree into the mount. fs/fuse/callers/copy.h describes how they race with the cluster. */
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 #include "fs/fuse/callers/temporary.h"
 
-#include "fs/fuse/edit.h"
-#include "fs/fuse/notify.h"
+#include "fs/fuse/write/edit.h"
+#include "fs/fuse/cache/notify.h"
 #include "fs/tree/path.h"
 
 enum { LIFE_US = 60 * G_USEC_PER_SEC, PRUNE_EVERY = 1024 };

@@ -3,7 +3,7 @@
 #include <fcntl.h>
 #include <string.h>
 #include "fs/base/terminal.h"
-#include "fs/fuse/caller.h"
+#include "fs/fuse/callers/caller.h"
 #include "fs/fuse/callers/callers.h"
 #include "fs/fuse/callers/programs.h"
 #include "fs/fuse/refusal.h"

@@ -1,7 +1,7 @@
 #pragma once
 /* Who writes to an open file. A close cannot find that out (caller.h), so the handle learns it at the open and at each
  * write. */
-#include "fs/fuse/edit.h"
+#include "fs/fuse/write/edit.h"
 
 void writer_note_open(fuse_req_t req, struct handle *h);
 void writer_note_write(fuse_req_t req, struct handle *h);

@@ -5,7 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 #include "fs/base/text.h"
-#include "fs/fuse/caller.h"
+#include "fs/fuse/callers/caller.h"
 #include "fs/fuse/terminal/tty_output.h"
 
 /* For this long after a change has ended, a line without a requester counts as its consequence. */

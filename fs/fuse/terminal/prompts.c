@@ -4,9 +4,9 @@
 #include <unistd.h>
 #include "fs/base/clock.h"
 #include "fs/base/terminal.h"
-#include "fs/fuse/caller.h"
+#include "fs/fuse/callers/caller.h"
 #include "fs/fuse/callers/writer.h"
-#include "fs/fuse/notify.h"
+#include "fs/fuse/cache/notify.h"
 #include "fs/fuse/terminal/notices.h"
 #include "fs/tree/path.h"
 

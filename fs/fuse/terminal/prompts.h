@@ -9,7 +9,7 @@
  * While an edit waits, it holds no generation, so `settled` does not wait for it. But the kernel keeps the locks of its
  * request, and the notifier has to go around those (notify.h).
  */
-#include "fs/fuse/edit.h"
+#include "fs/fuse/write/edit.h"
 
 struct prompts;
 

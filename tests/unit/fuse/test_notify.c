@@ -5,7 +5,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "fs/fuse/notify.h"
+#include "fs/fuse/cache/notify.h"
 
 /* No thread takes the notices out: what is queued stays. */
 static struct mount m;

@@ -9,7 +9,7 @@
 #include <string.h>
 #include "controller/kafka/json.h"
 #include "controller/kafka/lookup.h"
-#include "fs/fuse/staging.h"
+#include "fs/fuse/write/staging.h"
 
 /* Checks the text whole and byte by byte. Both must give the same verdict, and the reason of json_read(). */
 static enum verdict check_with(const char *text, size_t len, unsigned flags)
