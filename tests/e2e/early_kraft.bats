@@ -1,5 +1,5 @@
 # KRaft before 3.3 can carry out a request in spite of ValidateOnly. Here a proxy announces such a version for hosted
-# brokers, and logs what is sent. unit/client/test_early_kraft.c has the other announcements, and
+# brokers, and logs what is sent. unit/remote/client/test_early_kraft.c has the other announcements, and
 # tests/live/early_kraft.py has the real Kafka.
 # shellcheck disable=SC2016 # held evaluates its script
 load ../lib/mount

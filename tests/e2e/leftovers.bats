@@ -1,4 +1,4 @@
-# What a half-done deletion leaves behind, and what is printed for it. tests/unit/check/test_leftovers.c has
+# What a half-done deletion leaves behind, and what is printed for it. tests/unit/diagnosis/check/test_leftovers.c has
 # the trees in which a directory must not be reported, and tests/live/leftovers.py a real Kafka.
 load ../lib/mount
 load ../lib/ensemble

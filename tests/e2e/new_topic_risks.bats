@@ -1,5 +1,5 @@
 # --diff calls a new topic risky if producers with acks=all may fail on it. tests/live/new_topic_risks.py has a real
-# producer, and unit/destructive/test_new_topics.c has racks.
+# producer, and unit/admin/destructive/test_new_topics.c has racks.
 load ../lib/mount
 load ../lib/proxy
 load ../lib/repository

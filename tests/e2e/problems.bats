@@ -1,4 +1,4 @@
-# The verdict for monitors: .state/tables/problems, --status and --ignore. tests/unit/health has each rule's limits.
+# The verdict for monitors: .state/tables/problems, --status and --ignore. tests/unit/diagnosis/health has each rule's limits.
 # shellcheck disable=SC2154 # `run` sets stderr.
 load ../lib/mount
 

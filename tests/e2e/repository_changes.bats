@@ -1,4 +1,4 @@
-# The lines of --diff, and --apply. tests/live/repository.py lets real clients judge, and unit/repository tests the order.
+# The lines of --diff, and --apply. tests/live/repository.py lets real clients judge, and unit/program/repository tests the order.
 load ../lib/mount
 load ../lib/proxy
 load ../lib/repository

@@ -1,4 +1,4 @@
-# Whole commands on services other than Kafka. tests/unit/services has the single reads and writes.
+# Whole commands on services other than Kafka. tests/unit/remote/services has the single reads and writes.
 # bats file_tags=slow
 load ../lib/mount
 load ../lib/proxy

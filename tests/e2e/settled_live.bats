@@ -1,4 +1,4 @@
-# `settled` on zk://, with the test as the controller. Timeouts are tested in tests/unit/source.
+# `settled` on zk://, with the test as the controller. Timeouts are tested in tests/unit/program/source.
 load ../lib/mount
 load ../lib/ensemble
 

@@ -1,4 +1,4 @@
-# The tables of .state, groups and safe_to_stop on a hosted cluster. tests/unit/state has their live counterparts.
+# The tables of .state, groups and safe_to_stop on a hosted cluster. tests/unit/mount/state has their live counterparts.
 load ../lib/mount
 
 table() { tr '\n' '|' <"$M/.state/$1"; }

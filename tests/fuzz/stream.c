@@ -1,5 +1,5 @@
 /*
- * The stream of requests that the kernel sends: the harness of tests/unit/fuse, where the input says which requests
+ * The stream of requests that the kernel sends: the harness of tests/unit/fs/fuse, where the input says which requests
  * come, on what, with which names, flags, offsets and bytes, and when the store works. Each request is answered exactly
  * once (the harness insists), and afterwards the mount still works.
  *
@@ -8,7 +8,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
-#include "tests/unit/fuse/kernel.h"
+#include "tests/unit/fs/fuse/kernel.h"
 #include "tests/fuzz/fuzz.h"
 
 #define REQUESTS_MAX 80

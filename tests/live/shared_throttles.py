@@ -82,7 +82,7 @@ def a_cancel_names_the_moves_of_others(c):
         has_no_lists(c, 'named')
 
 
-# tests/unit/mover has the other orders, with a clock that does not wait for the periods of watching a rate.
+# tests/unit/admin/mover has the other orders, with a clock that does not wait for the periods of watching a rate.
 STORIES = [ending_in_turn(1000, 'first', None), ending_in_turn(2000, 'second', STANDING),
            unmounting('first'), unmounting('second'), settled_does_not_wait_for_the_move_of_another_mount,
            a_cancel_names_the_moves_of_others]

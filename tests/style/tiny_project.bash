@@ -10,7 +10,7 @@ setup() {
     # Its tests get no time limit. If a test ends at once, bats 1.11 can fail to stop its timer, and then waits for the timer.
     export TEST_SECONDS=
     cd "$BATS_TEST_TMPDIR" || return
-    mkdir -p tests/{lib,unit/tree} mnt-example fs/tree .ci
+    mkdir -p tests/{lib,unit/fs/tree} mnt-example fs/tree .ci
     cp "$ROOT"/tests/lib/{build,own-mounts,*.bash} tests/lib
     cp "$ROOT"/tests/run tests
     cp "$ROOT"/.ci/run .ci
@@ -28,10 +28,10 @@ add_project_arguments('-Wno-pedantic', language: 'c')
 generated = custom_target(output: 'generated.h', command: [find_program('python3'), '-c', 'open("generated.h", "w")'])
 executable('kafkafs', 'fs/tree/txn.c', generated, install: true)
 if get_option('tests')
-    executable('test_txn', 'tests/unit/tree/test_txn.c', dependencies: dependency('cmocka'))
+    executable('test_txn', 'tests/unit/fs/tree/test_txn.c', dependencies: dependency('cmocka'))
 endif
 END
-    echo 'int main(void) { return 0; }' >tests/unit/tree/test_txn.c
+    echo 'int main(void) { return 0; }' >tests/unit/fs/tree/test_txn.c
     printf '%s\n' '#include <stdio.h>' '#include "generated.h"' 'int main(void) { return puts("it runs") < 0; }' >fs/tree/txn.c
 }
 

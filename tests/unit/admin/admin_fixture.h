@@ -2,7 +2,7 @@
 /* A live admin on a tree in memory, and what it has recorded. */
 #include "controller/admin/write.h"
 #include "controller/admin/undo_script.h"
-#include "tests/unit/namespace/actions_fixture.h"
+#include "tests/unit/mount/namespace/actions_fixture.h"
 
 enum { JOURNAL_BYTES = 1 << 14 };
 

@@ -1,7 +1,7 @@
 /* For how long, and how many of, the values that other clients have replaced are remembered. */
 #include "controller/admin/last_reads.h"
 #include "controller/admin/write.h"
-#include "tests/unit/namespace/actions_fixture.h"
+#include "tests/unit/mount/namespace/actions_fixture.h"
 
 #define PATH "/config/clients/app"
 enum { LIMIT_MS = 15 * 60000 };
