@@ -47,7 +47,7 @@ enum kind {
     FAIL_ENOMEM = 1 << 5,
     FAIL_EINTR = 1 << 6,
     SHORT = 1 << 7,     /* half of it is written */
-    NO_THREAD = 1 << 8, /* only pthread_create() fails; this one is for tests/e2e/status_limits.bats */
+    NO_THREAD = 1 << 8, /* only pthread_create() fails; this one is for tests/e2e/diagnosis/status_limits.bats */
 };
 static const struct {
     enum kind kind;

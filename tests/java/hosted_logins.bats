@@ -1,4 +1,4 @@
-# Kafka's Java client logs in at hosted brokers, and a real broker confirms the outcomes that e2e/logins.bats expects.
+# Kafka's Java client logs in at hosted brokers, and a real broker confirms the outcomes that e2e/server/logins.bats expects.
 # shellcheck disable=SC2153 # jvm.bash sets JVM and Z.
 load ../lib/mount
 load ../lib/jvm

@@ -273,7 +273,7 @@ stage_e2e() {
 }
 # stories LABEL: runs the end-to-end tests and the tests of stored data, in one queue.
 stories() {
-    JOBS=$((JOBS * 2)) in_memory e2e "$1" "$ROOT/build/kafkafs" "$ROOT"/tests/{e2e,compat}/*.bats
+    JOBS=$((JOBS * 2)) in_memory e2e "$1" "$ROOT/build/kafkafs" "$ROOT"/tests/{e2e/*,compat}/*.bats
 }
 stage_slow() {
     plain_unit_tests --suite slow
@@ -286,7 +286,7 @@ stage_slow() {
 e2e_of() {
     local args=("${@:1:2}") name
     shift 2
-    for name; do args+=("$ROOT/tests/e2e/$name.bats"); done
+    for name; do args+=("$ROOT"/tests/e2e/*/"$name.bats"); done
     JOBS=$((JOBS + 1)) e2e "${args[@]}"
 }
 
@@ -296,7 +296,7 @@ lag_tests() {
     local SLOWEST_FILES=(wait request_faults "${SLOWEST_FILES[@]}") TEST_SECONDS=900
     chmod o+x "$SCRATCH"
     install -m 644 build/tests/lag.so "$SCRATCH"
-    LD_PRELOAD=$SCRATCH/lag.so JOBS=$((JOBS * 3)) e2e lag "$ROOT/build/kafkafs" "$ROOT"/tests/{lag,e2e,compat}/*.bats
+    LD_PRELOAD=$SCRATCH/lag.so JOBS=$((JOBS * 3)) e2e lag "$ROOT/build/kafkafs" "$ROOT"/tests/{lag,e2e/*,compat}/*.bats
 }
 
 # ---- the real ones ---------------------------------------------------------------------------------------------------

@@ -1,4 +1,4 @@
-"""What a write of a config or ACL file says about its effects. tests/e2e/config_effects.bats has more forms."""
+"""What a write of a config or ACL file says about its effects. tests/e2e/admin/config_effects.bats has more forms."""
 from story import EXTENDED, PLAN, equal, find, printed_command, story, story_on, write_plan
 
 NEEDS = 'primary',

@@ -17,7 +17,7 @@ def held_ids(c):
 
 def hold(c, command):
     """The command fails, changes nothing, and adds one held write. Returns its id and the rest of its line, in which
-    numbers stand alone: tests/e2e/previews.bats checks their units."""
+    numbers stand alone: tests/e2e/admin/previews.bats checks their units."""
     before = held_ids(c)
     reason = c.refused(command, 'EPERM', 'held as')
     new = [name for name in held_ids(c) if name not in before]

@@ -1,6 +1,6 @@
 """Setting offsets and deleting groups, judged by what a consumer then reads. These run on zk:// and kafka://.
 
-What needs no real broker is in tests/e2e/groups_bootstrap.bats.
+What needs no real broker is in tests/e2e/admin/groups_bootstrap.bats.
 """
 import datetime
 

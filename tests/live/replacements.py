@@ -1,4 +1,4 @@
-"""Rows of tests/e2e/replace.bats on a real Kafka: a config has its old value or its new one, whichever tool writes it."""
+"""Rows of tests/e2e/fs/replace.bats on a real Kafka: a config has its old value or its new one, whichever tool writes it."""
 import json
 import pathlib
 import shlex

@@ -1,6 +1,6 @@
 """The repairs that --check prints after an edit by hand, run through zk:// on topics that have messages.
 
-tests/e2e/by_hand.bats and way_out.bats have the same findings and repairs on a hosted cluster.
+tests/e2e/core/by_hand.bats and way_out.bats have the same findings and repairs on a hosted cluster.
 """
 import itertools
 import json

@@ -135,5 +135,5 @@ STORIES = [a_throttled_move_is_slower_and_leaves_the_configs_as_they_were, a_can
            a_user_who_may_move_but_not_throttle_starts_no_move]
 if EXTENDED:
     STORIES.append(the_status_tells_what_limits_a_move)
-    # A restart takes long, and tests/e2e/throttle.bats has this story too.
+    # A restart takes long, and tests/e2e/admin/throttle.bats has this story too.
     STORIES.append(a_broker_that_was_down_when_the_move_ended_is_cleaned_when_it_returns)

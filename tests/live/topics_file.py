@@ -1,4 +1,4 @@
-""".state/admin/topics on real brokers. tests/e2e/topics_file.bats has the forms of input and the lost responses."""
+""".state/admin/topics on real brokers. tests/e2e/admin/topics_file.bats has the forms of input and the lost responses."""
 import json
 import subprocess
 import sys
@@ -59,7 +59,7 @@ def the_guide_works(old, new):
         c.given('set-password anna secret')
     old.catch_up()
     (old.dir / 'gitconfig').write_text('[user]\nname = test\nemail = test@test.invalid\n')
-    command = [sys.executable, Path(__file__).parent.parent / 'lib/manual.py', 'guide/git.md', 'tests/e2e/manual.bats',
+    command = [sys.executable, Path(__file__).parent.parent / 'lib/manual.py', 'guide/git.md', 'tests/e2e/program/manual.bats',
                f'kafka://broker:9092=kafka://{old.address(1)}', f'kafka://other:9092={new.source}', 'git@example.com:cluster.git=../origin']
     subprocess.run(['git', 'init', '-q', '--bare', old.dir / 'origin'], check=True)
     env = {**old.env, 'GIT_CONFIG_GLOBAL': str(old.dir / 'gitconfig'), 'XDG_STATE_HOME': str(old.dir)}

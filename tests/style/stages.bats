@@ -126,7 +126,7 @@ odd_tags() {
 }
 
 @test "each tag has the form that the slow stage looks for" {
-    diff /dev/null <(odd_tags "$BATS_TEST_DIRNAME"/../*/*.bats)
+    diff /dev/null <(odd_tags "$BATS_TEST_DIRNAME"/../{*,e2e/*}/*.bats)
     [ "$(printf '%s\n' '# bats test_tags=slow,other' '@test a {' '# bats file_tags=slow' | odd_tags - | xargs)" = '-:1 -:3' ]
 }
 

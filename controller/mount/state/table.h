@@ -38,7 +38,7 @@ struct state_row {
     const int *listed_with;
     unsigned needs;
     /* The parts of a kafka:// tree that --cat reads for it, and that it waits for after the start of --run (enum
-     * scope_part); 0: all. tests/e2e/cat.bats compares each file with that of a mount. */
+     * scope_part); 0: all. tests/e2e/program/cat.bats compares each file with that of a mount. */
     unsigned scope;
     bool reports_outage; /* It does not fail if no broker responds to the first reading of those parts. */
     int variant;         /* for a function that serves several rows */

@@ -315,7 +315,7 @@ static char *write_lines(enum request_type type, const char *path, const char *l
     return describe(&plan, path);
 }
 
-/* tests/e2e/previews.bats checks those. */
+/* tests/e2e/admin/previews.bats checks those. */
 static char *without_units(const char *line)
 {
     g_autoptr(GRegex) alone = g_regex_new(" \\((about )?[0-9.]+ \\w+\\)", 0, 0, NULL);

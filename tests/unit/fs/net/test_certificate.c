@@ -1,4 +1,4 @@
-/* When a certificate counts as expiring. tests/e2e/status_certificates.bats has the handshakes. */
+/* When a certificate counts as expiring. tests/e2e/diagnosis/status_certificates.bats has the handshakes. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
