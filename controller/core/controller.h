@@ -3,8 +3,8 @@
  * The controller: straight-line, single-threaded code over an interface, as Kafka's is (kafka.controller). One object
  * per candidate broker; at most one of them is active. It handles one event at a time, runs batches of transactions
  * and waits for their results, and sends requests whose answers come back as events. It knows no thread, clock, disk
- * or store: production gives it the real ones (controller/brokers/engine/controller_thread.c), tests a cluster in memory
- * (tests/simulation).
+ * or store: production gives it the real ones (controller/brokers/engine/controller_thread.c), tests a cluster in
+ * memory (tests/simulation).
  *
  * Every function here is called on the one thread that owns the object.
  */

@@ -8,7 +8,8 @@
  * in Kafka's own key order. Pure, any thread.
  *
  * Strictness beyond Kafka's (duplicate keys, trailing bytes, control characters, UTF-8, depth, numbers that are none)
- * is checked once, by json_parse(), for all of them; controller/mount/namespace/schema.c adds what only a writer must keep.
+ * is checked once, by json_parse(), for all of them; controller/mount/namespace/schema.c adds what only a writer must
+ * keep.
  */
 #include <cjson/cJSON.h>
 #include <glib.h>

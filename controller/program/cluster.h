@@ -35,8 +35,8 @@ struct cluster_config {
     bool adopt; /* host log dirs that hold messages */
     bool raw;
     bool autocreate; /* controller/server/auto_creation.h */
-    /* How its brokers are asked, which run elsewhere (controller/remote/client/client.h); stopped before cluster_free(). NULL:
-     * those that there are run here. */
+    /* How its brokers are asked, which run elsewhere (controller/remote/client/client.h); stopped before
+     * cluster_free(). NULL: those that there are run here. */
     struct client *client;
     struct health_options health;
     bool waits; /* false with --wait=none */

@@ -1,7 +1,7 @@
 #pragma once
 /*
- * The namespace policy: all that fs/ does not know, since it knows no Kafka. controller/mount/namespace provides one, app.c
- * wires it. Every function is called on the FUSE thread and must not wait, unless it says otherwise.
+ * The namespace policy: all that fs/ does not know, since it knows no Kafka. controller/mount/namespace provides one,
+ * app.c wires it. Every function is called on the FUSE thread and must not wait, unless it says otherwise.
  *
  * Paths are znode paths. Virtual paths (the subtree `.state`) start with "/.state". fs/ serves `.state/settled`,
  * `.state/errors`, `.state/events` and `.state/requests` itself and asks the policy for everything else below it.
@@ -89,9 +89,10 @@ enum request_type {
 
 /* What a request belongs to. */
 enum request_context {
-    CONTEXT_TREE,  /* It is an ordinary change of a znode. */
-    CONTEXT_STATE, /* Its path is in `.state`, and is not a znode of that name. */
-    CONTEXT_COPY,  /* A program copies a tree, and does not mean to change what the cluster keeps (fs/fuse/callers/copy.h). */
+    CONTEXT_TREE,      /* It is an ordinary change of a znode. */
+    CONTEXT_STATE,     /* Its path is in `.state`, and is not a znode of that name. */
+    CONTEXT_COPY,      /* A program copies a tree, and does not mean to change what the cluster keeps
+                          (fs/fuse/callers/copy.h). */
     CONTEXT_TEMPORARY, /* It removes a temporary file, which no guard protects (fs/fuse/callers/temporary.h). */
 };
 
