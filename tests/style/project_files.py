@@ -1,4 +1,5 @@
 """The files of the work tree in the current directory: their languages, and which of them a release already had."""
+import io
 import os
 import re
 import shutil
@@ -18,7 +19,7 @@ class File:
     path: str
     language: str | None
     new: bool  # the release did not have it under any name
-    changed: bool  # no file of the release had this content
+    changed: bool  # no file of the release had this content, apart from the folders in its paths
 
 
 def git(*args: str, env: dict[str, str] | None = None) -> str:
@@ -52,6 +53,14 @@ def blobs(tree: str) -> dict[str, str]:
     return {path: about.split()[2] for about, path in entries if about.startswith('100')}
 
 
+def contents(ids: list[str]) -> list[bytes]:
+    """The content of each object, without the project's folders: moving a header changes no file that names it."""
+    stream = io.BytesIO(subprocess.run(['git', 'cat-file', '--batch'], input='\n'.join(ids).encode(), check=True,
+                                       stdout=subprocess.PIPE).stdout)
+    texts = (stream.read(int(stream.readline().split()[2]) + 1) for _ in ids)
+    return [re.sub(rb'\b(controller|fs|tests)/(\w+/)+', b'', text) for text in texts]
+
+
 def departures(release: str, tree: str) -> Iterator[tuple[str, str | None]]:
     """Each move (from, to) and removal (from, None) since the release, oldest first.
 
@@ -66,11 +75,12 @@ def departures(release: str, tree: str) -> Iterator[tuple[str, str | None]]:
 
 def project_files(release: str) -> list[File]:
     tree, released = work_tree(), blobs(release)
-    old_paths, old_blobs = set(released), set(released.values())
+    old_paths, old_contents = set(released), set(contents(list(released.values())))
     for source, target in departures(release, tree):
         if source in old_paths:
             old_paths.remove(source)
             if target:
                 old_paths.add(target)
-    return [File(path, language_of(Path(path)), new=path not in old_paths, changed=blob not in old_blobs)
-            for path, blob in blobs(tree).items()]
+    present = blobs(tree)
+    return [File(path, language_of(Path(path)), new=path not in old_paths, changed=content not in old_contents)
+            for path, content in zip(present, contents(list(present.values())))]
