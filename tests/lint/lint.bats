@@ -64,6 +64,16 @@ load ../style/scratch_repository
     lint
 }
 
+@test "an old file stays exempt when a header that it names has moved" {
+    echo '#include "fs/old/a.h"' >>old.c
+    commit
+    git tag -f release
+    sed -i s,fs/old/,fs/new/place/, old.c
+    lint
+    sed -i s,a.h,b.h, old.c
+    fails clang-format old.c
+}
+
 @test "a new file is not exempt at the path that an old file left" {
     mv old.py tests
     commit
