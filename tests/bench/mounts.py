@@ -14,6 +14,13 @@ daemons = []
 WARM_SPEED = {'stat': 0.9, 'read': 0.45}
 
 
+def require_optimized(tools):
+    """Ends the program if the build directory of these tools is not optimized, because its times would mean nothing."""
+    with open(f'{tools}/../../build.ninja') as rules:
+        if not re.search(' -O[23] ', rules.read()):
+            sys.exit('the build is not optimized; first run: OPTIMIZE=1 tests/run build')
+
+
 def sh(*argv, **kw):
     return subprocess.run(argv, check=True, stdout=subprocess.PIPE, text=True, **kw).stdout
 

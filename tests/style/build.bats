@@ -32,6 +32,15 @@ compilations() {
     [[ $output == *'it runs'* ]]
 }
 
+@test "the example is not optimized, CI is, and the build then stays so" {
+    mnt-example/run
+    run -1 grep -e -O2 build/compile_commands.json
+    .ci/run build
+    grep -e -O2 build/compile_commands.json
+    mnt-example/run
+    grep -e -O2 build/compile_commands.json
+}
+
 @test "the example needs no test library, and tests/run turns the tests on whatever meson was told" {
     PKG_CONFIG_LIBDIR=$PWD CMAKE=false mnt-example/run
     PKG_CONFIG_LIBDIR=$PWD CMAKE=false run -1 tests/run build

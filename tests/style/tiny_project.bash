@@ -5,7 +5,7 @@ bats_require_minimum_version 1.5.0
 
 setup() {
     ROOT=$(realpath "$BATS_TEST_DIRNAME/../..")
-    unset KAFKAFS STRICT
+    unset KAFKAFS STRICT OPTIMIZE
     export CC=cc # Otherwise meson would use ccache, if that is installed.
     # Its tests get no time limit. If a test ends at once, bats 1.11 can fail to stop its timer, and then waits for the timer.
     export TEST_SECONDS=
