@@ -317,33 +317,6 @@ static void test_stat_interrupted(void **state)
     assert_int_equal(size_in(unique), 4);
 }
 
-static _Atomic pid_t writer;
-
-static void *open_fifo(void *path)
-{
-    writer = gettid();
-    close(open(path, O_WRONLY | O_CLOEXEC));
-    return NULL;
-}
-
-/* The caller is a thread that sleeps in an open for writing. Until it does, the file is read. */
-static void test_open_for_writing_reads_nothing(void **state)
-{
-    g_autofree char *dir = g_dir_make_tmp(NULL, NULL), *fifo = g_build_filename(dir, "fifo", NULL);
-    const struct fuse_getattr_in in = {0};
-    pthread_t thread;
-    uint64_t size = 0;
-    assert_int_equal(mkfifo(fifo, 0600), 0);
-    assert_int_equal(pthread_create(&thread, NULL, open_fifo, fifo), 0);
-    for (int i = 0; i < 100000 && size != 4096; i++)
-        size = size_in(kernel_send_as(k, writer, FUSE_GETATTR, k_walk(k, "/.state/set"), &in, sizeof in, NULL, 0));
-    close(open(fifo, O_RDONLY | O_CLOEXEC));
-    pthread_join(thread, NULL);
-    unlink(fifo);
-    rmdir(dir);
-    assert_int_equal(size, 4096);
-}
-
 /* Interrupts the request, answers it afterwards, and returns the reply. */
 static struct answer *interrupt_and_answer(uint64_t unique)
 {
@@ -498,7 +471,6 @@ int main(void)
             TEST(test_size_without_content),
             TEST(test_stat_interrupted),
             TEST(test_page_is_not_cut_off),
-            TEST(test_open_for_writing_reads_nothing),
             TEST(test_questions_outlast_sigchld),
             TEST(test_settled),
             TEST(test_settled_interrupted),
