@@ -42,7 +42,7 @@ keeps() {
         echo "$tool"
         begin_command
         run ! "$REPLACE" "$tool" "$1" "${old/\}/ \}}"
-        reason 'EPERM .*in order to replace .* cp, or use kafkafs --apply'
+        reasons . | grep 'EPERM .*in order to replace .* cp, or use kafkafs --apply'
         has "$1" "$old"
     done
 }

@@ -305,7 +305,7 @@ recreate() {
     reason INVALID_CONFIG
     refused "$EINVAL" append config/brokers/1 'plugin.password=[hidden]'
     echo segment.ms=900000 >"$W/new"
-    mv "$W/new" config/topics/orders
+    cp "$W/new" config/topics/orders
     is "$(stored topics/orders)" '{"segment.ms":"900000"}'
 }
 
