@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # Data that earlier releases wrote opens whole. See README.md.
+# bats file_tags=early
 load ../lib/mount
 load tree
 

@@ -1,4 +1,5 @@
 # Runs the command blocks of docs/recovery.md on a real Kafka with two brokers. Kafka's own tools judge the result.
+# bats file_tags=early
 # shellcheck disable=SC2030,SC2031 # a subshell stands for another machine
 export BATS_TEST_TIMEOUT=${BATS_TEST_TIMEOUT:-300}
 load ../lib/mount

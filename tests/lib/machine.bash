@@ -21,6 +21,10 @@ needs_loop_device() {
 needs_ptrace() {
     strace -o /dev/null true || skip 'strace cannot trace a process here'
 }
+# needs_no_sanitizer REASON
+needs_no_sanitizer() {
+    ! grep -q '__[at]san_init' "$KAFKAFS" || skip "with a sanitizer, $1"
+}
 # With Yama's ptrace_scope=1, as on Ubuntu, an ordinary user's process may trace only its descendants.
 needs_to_trace_others() {
     [ "$EUID" = 0 ] || ! grep -qs '[1-3]' /proc/sys/kernel/yama/ptrace_scope ||

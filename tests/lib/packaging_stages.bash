@@ -2,10 +2,6 @@
 # The parts of tests/run that build kafkafs for other systems: the Debian package, the static file, another compiler,
 # another architecture, the oldest libraries, and other tools and kernels. Sourced by stages.bash.
 
-# The end-to-end tests that run with the static file, with it on an old kernel, and with the oldest libraries.
-STATIC_E2E=(ask_terminal delete connecting mount run run_machines)
-OLD_KERNEL_E2E=(mount security run run_machines)
-OLD_LIBRARIES_E2E=(writing values files mount run run_machines)
 if [ "$(uname -m)" = aarch64 ]; then OTHER_ARCH=amd64; else OTHER_ARCH=arm64; fi
 
 # packaging_step NAME COMMAND...: runs it with the CPU time that the tests leave, and keeps the result for packaging_passed.
@@ -49,11 +45,11 @@ stage_package() {
     ! is_root package 1 || check package packaging_passed package
     check static packaging_passed static || return
     file=$(tail -n 1 "$LOGS/static.out")
-    e2e_of static "$file" "${STATIC_E2E[@]}"
+    e2e_of static "$file" static
     e2e static "$file" "$ROOT/tests/package/static.bats"
     # For an ordinary user, the seccomp filter would turn off the setuid bit of fusermount3.
-    if is_root "old-kernel, whole files" ${#OLD_KERNEL_E2E[@]}; then
-        BATS_WRAPPER=$ROOT/build/tests/fixture/old_kernel e2e_of old-kernel "$file" "${OLD_KERNEL_E2E[@]}"
+    if is_root "old-kernel, whole files" "$(tagged old-kernel tests/e2e/*/*.bats | wc -l)"; then
+        BATS_WRAPPER=$ROOT/build/tests/fixture/old_kernel e2e_of old-kernel "$file" old-kernel
     fi
     static_suite "$file" empty-root
 }
@@ -72,7 +68,7 @@ cross_tests() {
 old_system_tests() {
     local file
     if check old-libraries packaging_passed old-libraries; then
-        e2e_of old-libraries "$ROOT/build-old/kafkafs" "${OLD_LIBRARIES_E2E[@]}"
+        e2e_of old-libraries "$ROOT/build-old/kafkafs" old-libraries
     fi
     check static packaging_passed static || return
     file=$(tail -n 1 "$LOGS/static.out")

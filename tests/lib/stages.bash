@@ -1,26 +1,19 @@
 # The stages of tests/run; sourced by it. Each runs its tests and counts them (report.bash).
 DEFAULT_STAGES=(unit e2e style)
-# The first one mostly waits for Kafka, which leaves CPU time for the background work of the last ones.
-REMAINING_STAGES=(live slow faults sanitizers fuzz package lint)
+# The linters report first, because they are quick. live mostly waits for Kafka, which leaves CPU time for the background
+# work of the stages after it.
+REMAINING_STAGES=(lint live slow faults sanitizers fuzz package tidy)
 ALL_ADDS='tests/run all adds these stages, and installs Java and Maven for them:
+   lint         the linters, apart from clang-tidy
    live         real Kafka and ZooKeeper: four Kafka versions, logins, outages, the differential test
    slow         the slowest tests of the stages above
    faults       kill -9, failing system calls and disks, power cuts, corruption; planted mistakes
    sanitizers   unit tests and stories, with checks for memory errors, undefined behaviour and data races
    fuzz         fuzzers for the parsers and for FUSE requests
    package      the Debian package and the static file
-   lint         linters, and static analysis with clang-tidy'
+   tidy         static analysis with clang-tidy'
 # Which tests the stages unit, e2e and style run: `fast`, `slow` or `any`.
 DEFAULT_SPEED=any
-
-# These files start first, so that none of them runs alone at the end of its stage.
-SLOWEST_FILES=(pipeline bootstrap recovery cat ask big clone_offsets ensemble config_age stored_data repository_changes)
-# These end-to-end tests also run with sanitizers; those with the tag `slow` do so only in the release stage.
-ASAN_E2E=(config_age staged staged_bootstrap groups_bootstrap addresses replication bootstrap confirm confirm_bootstrap kraft_outage ensemble remote undo drain access brokers create delete delete_waits disks files values writing state raw mount dump saved bare_topics status wait wait_limits)
-TSAN_E2E=(signals ask config_age staged_bootstrap groups_bootstrap max_moves addresses throttle confirm ensemble remote undo brokers events create delete writing bare_topics leftovers reasons wait wait_limits)
-ASAN_E2E+=(signals fields first_reads acl_effects spellings ask max_moves clone_offsets throttle_shared detours guard_tools leftovers reasons run topics_file repository_files repository_changes repository_base repository_deletions mounted hidden_faults)
-ASAN_E2E+=(wait_strict lost_writes no_effect saved_requests repository_batches topic_groups)
-TSAN_E2E+=(first_reads bootstrap throttle_shared run detours repository_changes hidden_faults lost_writes parallel_writers)
 
 # shellcheck source=tests/lib/packaging_stages.bash
 . "${BASH_SOURCE[0]%/*}/packaging_stages.bash"
@@ -92,8 +85,10 @@ lint_passed() {
 }
 stage_lint() {
     bats_files lint tests/lint/*.bats
+    tap lint tests/style/lint build
+}
+stage_tidy() {
     bats_files tidy tests/tidy/*.bats
-    tap lint lint_passed lint
     tap tidy lint_passed tidy
 }
 stage_style() {
@@ -167,10 +162,7 @@ stage_build() {
     tests/lib/build plain </dev/null || { failed build; summary; exit 1; }
     count 1 0 0
     check rooms-linked tests/lib/rooms build
-    if selected lint; then
-        start_lint lint
-        start_lint tidy --tidy
-    fi
+    ! selected tidy || start_lint tidy --tidy
     build_ahead
     ! selected package release || start_packaging
 }
@@ -213,14 +205,22 @@ UNIT_STDERR='select(.returncode != 0 and .stderr) | "stderr of \(.name):",
 bats_files() {
     local files
     mapfile -t files < <(files_of_speed "${@:2}")
-    mapfile -t files < <(slowest_first "${files[@]}")
+    mapfile -t files < <(early_first "${files[@]}")
     taps "$1" bats_file "${files[@]}"
+}
+# tagged TAG FILE..., untagged TAG FILE...: the files that have this tag as a whole, or lack it. tests/README.md lists
+# the tags. Without files, grep must not wait for input.
+tagged() {
+    grep -lE "^# bats file_tags=(.*,)?$1(,|$)" "${@:2}" /dev/null
+}
+untagged() {
+    [ $# = 1 ] || grep -LE "^# bats file_tags=(.*,)?$1(,|$)" "${@:2}"
 }
 # files_of_speed FILE...: those that have a test to run. A run without tests counts as a failure.
 files_of_speed() {
     case ${SPEED-} in
-    fast) grep -Lx '# bats file_tags=slow' "$@" ;;
-    slow) grep -lxE '# bats (file|test)_tags=slow(,kernel)?' "$@" ;;
+    fast) untagged slow "$@" ;;
+    slow) grep -lE '^# bats (file|test)_tags=(.*,)?slow(,|$)' "$@" /dev/null ;;
     *) printf '%s\n' "$@" ;;
     esac
 }
@@ -237,12 +237,10 @@ count_tests() {
     mapfile -t filter < <(speed_filter)
     bats --count "${filter[@]}" "$@"
 }
-slowest_first() {
-    local name file
-    for name in "${SLOWEST_FILES[@]}"; do
-        for file; do [[ $file != */$name.bats ]] || echo "$file"; done
-    done
-    for file; do [[ " ${SLOWEST_FILES[*]/%/.bats} " == *" ${file##*/} "* ]] || echo "$file"; done
+# A long file must not run alone at the end of its stage.
+early_first() {
+    tagged early "$@"
+    untagged early "$@"
 }
 # bats_file FILE: TEST_SECONDS replaces the time limit of each test. If it is empty, only the whole file has a limit.
 bats_file() {
@@ -281,19 +279,18 @@ stage_slow() {
     SPEED=slow in_memory bats_files slow-style tests/style/*.bats
 }
 
-# e2e_of LABEL KAFKAFS NAME...: the same with files named without directory and ending. These programs need more CPU
-# time than the plain one, so fewer files run at once than in stage_e2e.
+# e2e_of LABEL KAFKAFS TAG: the same with the stories that have this tag. These programs need more CPU time than the
+# plain one, so fewer files run at once than in stage_e2e.
 e2e_of() {
-    local args=("${@:1:2}") name
-    shift 2
-    for name; do args+=("$ROOT"/tests/e2e/*/"$name.bats"); done
-    JOBS=$((JOBS + 1)) e2e "${args[@]}"
+    local files
+    mapfile -t files < <(tagged "$3" "$ROOT"/tests/e2e/*/*.bats)
+    JOBS=$((JOBS + 1)) e2e "$1" "$2" "${files[@]}"
 }
 
 # The tests mostly sleep here, so more of them run at once. Some run as other users, who must be able to load the library.
 lag_tests() {
     # With the delays, tests that repeat a change hundreds of times take minutes.
-    local SLOWEST_FILES=(wait request_faults "${SLOWEST_FILES[@]}") TEST_SECONDS=900
+    local TEST_SECONDS=900
     chmod o+x "$SCRATCH"
     install -m 644 build/tests/lag.so "$SCRATCH"
     LD_PRELOAD=$SCRATCH/lag.so JOBS=$((JOBS * 3)) e2e lag "$ROOT/build/kafkafs" "$ROOT"/tests/{lag,e2e/*,compat}/*.bats
@@ -353,7 +350,7 @@ stage_sanitizers() {
 asan_tests() {
     built asan || return
     asan_unit_tests --no-suite slow_asan
-    SPEED=fast e2e_of asan "$ROOT/build-asan/kafkafs" "${ASAN_E2E[@]}"
+    SPEED=fast e2e_of asan "$ROOT/build-asan/kafkafs" asan
 }
 # asan_unit_tests MESON_TEST_OPTION...
 asan_unit_tests() {
@@ -369,7 +366,7 @@ tsan_tests() {
 }
 # tsan_e2e LABEL
 tsan_e2e() {
-    G_SLICE=always-malloc in_memory e2e_of "$1" "$ROOT/build-tsan/kafkafs" "${TSAN_E2E[@]}"
+    G_SLICE=always-malloc in_memory e2e_of "$1" "$ROOT/build-tsan/kafkafs" tsan
 }
 
 # ---- faults and fuzzing ----------------------------------------------------------------------------------------------
@@ -445,11 +442,13 @@ slow_java_tests() {
     archive_classes
     SPEED=slow JOBS=1 in_memory e2e release-java "$ROOT/build/kafkafs" "$ROOT"/tests/java/*.bats
 }
-slow_asan_tests() {
+all_asan_tests() {
+    local files
     built asan || return
     asan_unit_tests --suite slow_asan
     check simulation-asan build-asan/tests/simulation/sim --twice --seeds "$(scaled 200 2000)"
-    SPEED=slow e2e_of release-asan "$ROOT/build-asan/kafkafs" "${ASAN_E2E[@]}"
+    mapfile -t files < <(untagged no-asan "$ROOT"/tests/{e2e/*,compat}/*.bats)
+    JOBS=$((JOBS + 1)) in_memory e2e release-asan "$ROOT/build-asan/kafkafs" "${files[@]}"
 }
 slow_tsan_tests() {
     built tsan || return
@@ -465,7 +464,7 @@ stage_release() {
     part bench benchmarks
     part campaigns jvm_campaigns kafka soak_control soak kafka_soak_control kafka_soak
     part tsan slow_tsan_tests
-    part asan slow_asan_tests
+    part asan all_asan_tests
     part lag lag_tests
     part cross cross_tests
     part old-systems old_system_tests

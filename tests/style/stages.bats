@@ -82,7 +82,7 @@ unit_summary() {
     done
 }
 
-@test "the lint stage runs clang-tidy, and the clean result of the other linters does not hide its failure" {
+@test "the tidy stage runs clang-tidy, and the clean result of the other linters does not hide its failure" {
     cd "$BATS_TEST_TMPDIR"
     mkdir -p tests/{lib,style}
     ln -s /bin/true tests/lib/build
@@ -91,8 +91,8 @@ unit_summary() {
     printf '#!/bin/sh\necho 1..1; echo ok 1; [ "$1" != --tidy ]\n' >tests/style/lint
     chmod +x tests/style/lint
     # shellcheck disable=SC2016 # the inner shell expands it
-    LOGS=. SCRATCH=. run -1 bash -c '. "$0/report.bash"; . "$0/stages.bash"; bats_files() { :; }; STAGES=(lint)
-        stage_build; stage_lint; summary' "$BATS_TEST_DIRNAME/../lib"
+    LOGS=. SCRATCH=. run -1 bash -c '. "$0/report.bash"; . "$0/stages.bash"; bats_files() { :; }; STAGES=(lint tidy)
+        stage_build; stage_lint; stage_tidy; summary' "$BATS_TEST_DIRNAME/../lib"
     [ "$(grep ^FAILED <<<"$output")" = 'FAILED in ./tidy.tap (exit 1)' ]
 }
 
@@ -110,31 +110,47 @@ names_at() {
     cd "$BATS_TEST_TMPDIR"
     printf '%s\n@test %s {\ntrue\n}\n' '' a >1.bats
     printf '%s\n@test %s {\ntrue\n}\n' '# bats test_tags=slow' b '' c >2.bats
-    printf '%s\n@test %s {\ntrue\n}\n' '# bats file_tags=slow' d '' e >3.bats
+    printf '%s\n@test %s {\ntrue\n}\n' '# bats file_tags=asan,slow' d '' e >3.bats
     printf '%s\n@test %s {\ntrue\n}\n' '# bats test_tags=slow,kernel' f '# bats test_tags=kernel' g >4.bats
     [ "$(names_at fast)" = 'a c g' ]
     [ "$(names_at slow)" = 'b d e f' ]
     [ "$(names_at any)" = 'a b c d e f g' ]
 }
 
-# Prints each tag that bats would read differently from files_of_speed, so that tests would run in neither stage.
+# Prints each line of tags that bats would read differently from the stages, or that has an unknown tag. So is no-asan
+# without a reason in the next line.
 odd_tags() {
-    awk 'FNR == 1 { has_test = 0 } /^@test/ { has_test = 1 }
-        /^ *# *bats +(file|test)_tags/ && (!/^# bats (file_tags=slow|test_tags=(slow|kernel|slow,kernel))$/ || /file/ && has_test) {
-            print FILENAME ":" FNR
-        }' "$@"
+    awk -v tag='(slow|early|asan|no-asan|tsan|static|old-kernel|old-libraries)' '
+        FNR == 1 { is_late = 0 } /^@test/ { is_late = 1 }
+        needs_reason && !/^# no-asan: ./ { print FILENAME ":" FNR }
+        { needs_reason = /^# bats file_tags=.*no-asan/ }
+        /^ *# *bats +test_tags/ && !/^# bats test_tags=(slow|kernel|slow,kernel)$/ { print FILENAME ":" FNR }
+        /^ *# *bats +file_tags/ && (is_late++ || $0 !~ "^# bats file_tags=" tag "(," tag ")*$") { print FILENAME ":" FNR }' "$@"
 }
 
-@test "each tag has the form that the slow stage looks for" {
+@test "each tag is known, and a file leaves out the sanitizer only with a reason" {
     diff /dev/null <(odd_tags "$BATS_TEST_DIRNAME"/../{*,e2e/*}/*.bats)
     [ "$(printf '%s\n' '# bats test_tags=slow,other' '@test a {' '# bats file_tags=slow' | odd_tags - | xargs)" = '-:1 -:3' ]
+    [ "$(printf '%s\n' '# bats file_tags=no-asan' 'load a' '# bats file_tags=tsan' | odd_tags - | xargs)" = '-:2 -:3' ]
+    [ "$(echo '# bats file_tags=asna' | odd_tags -)" = -:1 ]
+    [ -z "$(printf '%s\n' '# bats file_tags=slow,no-asan' '# no-asan: It preloads a library.' | odd_tags -)" ]
 }
 
-@test "the slowest files start first, and no file is lost or doubled" {
-    # shellcheck disable=SC2034 # slowest_first reads it
-    SLOWEST_FILES=(c missing b)
-    run -0 slowest_first x/a.bats x/b.bats x/ab.bats x/c.bats y/b.bats
-    [ "${lines[*]}" = 'x/c.bats x/b.bats y/b.bats x/a.bats x/ab.bats' ]
+@test "CI runs the controller, the deletions, the configs and the logins under the address sanitizer" {
+    diff /dev/null <(untagged asan "$BATS_TEST_DIRNAME"/../e2e/{core/*,config/*,server/logins}.bats)
+}
+
+@test "CI reports the linters before it starts live" {
+    [[ ${REMAINING_STAGES[*]} == 'lint live '* ]]
+}
+
+@test "the early files start first, and no file is lost or doubled" {
+    cd "$BATS_TEST_TMPDIR"
+    : >a
+    echo '# bats file_tags=early' >b
+    echo '# bats file_tags=not-early' >c
+    echo '# bats file_tags=slow,early,asan' >d
+    [ "$(early_first a b c d | xargs)" = 'b d a c' ]
 }
 
 @test "a file of tests has its own mounts, and fails if it leaves one" {

@@ -1,4 +1,5 @@
 # ACL lines, passwords and log levels, on a hosted cluster and on kafka:// in front of one.
+# bats file_tags=asan
 # shellcheck disable=SC2016 # held evaluates its script
 load ../../lib/mount
 load ../../lib/proxy

@@ -1,6 +1,6 @@
 # -i: what is asked, and what the answers do. ask_terminal.bats has shells, editors, signals and job control.
 # shellcheck disable=SC2016 # The shell in the terminal expands the variables.
-# bats file_tags=slow
+# bats file_tags=slow,early,tsan
 load ../../lib/mount
 load ../../lib/run
 load ../../lib/ensemble

@@ -1,5 +1,6 @@
 # A topic's directory without partitions, and the config that a new topic inherits. first_guesses.bats has the warning on
 # kafka://, and tests/live/topics.py a real Kafka.
+# bats file_tags=asan,tsan
 load ../../lib/mount
 load ../../lib/held
 

@@ -1,4 +1,5 @@
 # -o confirm on a hosted cluster, where every topic counts as having messages. tests/live checks the numbers.
+# bats file_tags=asan,tsan
 # shellcheck disable=SC2016 # held evaluates its script
 load ../../lib/mount
 load ../../lib/held

@@ -1,4 +1,5 @@
 # .state/plans/drain/B,B,...
+# bats file_tags=asan
 load ../../lib/mount
 
 setup() {

@@ -1,5 +1,6 @@
 # Groups, offsets and delete_records on kafka://, against hosted brokers with staged messages. offsets.bats has the forms
 # of the lines, and tests/live has what depends on a real Kafka.
+# bats file_tags=asan,tsan
 # shellcheck disable=SC2016 # the scripts are evaluated later
 load ../../lib/mount
 load ../../lib/proxy

@@ -1,7 +1,7 @@
 # .state/admin/max_moves. Topic t has six partitions on broker 1, and broker 3 is paused. H is the hosted cluster; where
 # M is a kafka:// mount of it, the files in P inject faults.
 # shellcheck disable=SC2016 # `other` and --run expand their commands.
-# bats file_tags=slow
+# bats file_tags=slow,tsan
 load ../../lib/mount
 load ../../lib/proxy
 load ../../lib/moves

@@ -1,4 +1,5 @@
 # Names that probably match nobody, and ACLs and quotas as Kafka's tools print them.
+# bats file_tags=asan
 # shellcheck disable=SC2016 # held and the terminal evaluate their scripts.
 load ../../lib/mount
 load ../../lib/ensemble

@@ -1,4 +1,5 @@
 # Staged offsets and sizes on a hosted cluster: how they are written, stored and judged.
+# bats file_tags=asan
 # shellcheck disable=SC2016 # the scripts are evaluated later
 load ../../lib/mount
 load ../../lib/held

@@ -1,6 +1,6 @@
 # .state/admin/throttle. A move to the paused broker 3 stays in progress. H is the hosted cluster; where M is a
 # kafka:// mount of it, the files in P inject faults (tests/lib/kafka_proxy.py).
-# bats file_tags=slow
+# bats file_tags=slow,tsan
 load ../../lib/mount
 load ../../lib/proxy
 load ../../lib/moves

@@ -1,7 +1,7 @@
 # Several mounts throttle moves on one cluster, and take over each other's. H is the hosted cluster, M and b are
 # kafka:// mounts of it. Moves go from broker 1 to the paused broker 3.
 # shellcheck disable=SC2016 # `at` and `other` expand their commands.
-# bats file_tags=slow
+# bats file_tags=slow,tsan
 load ../../lib/mount
 load ../../lib/proxy
 load ../../lib/moves

@@ -1,4 +1,5 @@
 # .state/admin/topics. H is a hosted cluster, and M mounts it as kafka://.
+# bats file_tags=asan
 load ../../lib/mount
 load ../../lib/ensemble
 load ../../lib/proxy

@@ -1,4 +1,5 @@
 # The script .state/undo. tests/live runs it on a real Kafka.
+# bats file_tags=asan,tsan
 # shellcheck disable=SC2129 # Each append must be a write of its own.
 load ../../lib/mount
 

@@ -1,4 +1,5 @@
 # Brokers that die, stop, start and bounce.
+# bats file_tags=asan,tsan
 load ../../lib/mount
 
 @test "kill: the leader moves, the in-sync set shrinks; start: it grows again" {

@@ -1,4 +1,5 @@
 # Log directories that change, fail or come back.
+# bats file_tags=asan
 load ../../lib/mount
 
 two_dirs() { # broker 2 gets two log dirs

@@ -1,4 +1,5 @@
 # .state/brokers/B/replication holds reassignments, so that they can be watched.
+# bats file_tags=asan
 load ../../lib/mount
 
 # start_move: t-0 moves from brokers 1,2 to 1,3, and broker 3 is paused.

@@ -1,5 +1,6 @@
 # The security checklist, as far as it concerns the disks: a deletion never leaves the log dir, never follows a link,
 # never crosses a mount, never takes what is not Kafka's. (Names: names.bats; bombs: refused.bats; users: users.bats.)
+# bats file_tags=old-kernel
 load ../../lib/mount
 
 setup() {

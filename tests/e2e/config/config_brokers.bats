@@ -1,4 +1,5 @@
 # Broker configuration: per broker over cluster-wide over the file over Kafka's defaults.
+# bats file_tags=asan
 load ../../lib/mount
 
 setup() {

@@ -1,4 +1,5 @@
 # /config/changes: versions, bad ones, who was down, what was killed, expiry.
+# bats file_tags=asan
 load ../../lib/mount
 
 setup() {

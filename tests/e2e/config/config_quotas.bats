@@ -1,4 +1,5 @@
 # Quotas of clients, users and their pairs; ips; credentials.
+# bats file_tags=asan
 load ../../lib/mount
 
 setup() {

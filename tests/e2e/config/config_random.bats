@@ -1,5 +1,6 @@
 # Random writes, notifications, deaths of brokers and of the daemon: at each settle every broker has in force what it
 # was told by a notification or read at its start, and nothing else.
+# bats file_tags=asan
 load ../../lib/mount
 
 # phase SEED: 60 random steps with a check after each; the model is kept in $W/model.

@@ -1,4 +1,5 @@
 # The effective configuration stays correct after bad input, removed overrides and broker restarts.
+# bats file_tags=asan
 load ../../lib/mount
 
 setup() {

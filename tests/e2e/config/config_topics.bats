@@ -1,4 +1,5 @@
 # Topic configuration: written, notified, applied; key=value lines; what is refused; throttle lists.
+# bats file_tags=asan
 load ../../lib/mount
 
 setup() {

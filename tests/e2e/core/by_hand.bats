@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # What edits by hand do, as in Kafka. tests/golden compares the outcomes with Kafka's, and way_out.bats has the rescues.
+# bats file_tags=asan
 load ../../lib/mount
 load ../../lib/stuck
 

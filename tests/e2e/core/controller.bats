@@ -1,4 +1,5 @@
 # Elections of the controller.
+# bats file_tags=asan
 load ../../lib/mount
 
 elected() { field "$M/controller" .brokerid; }

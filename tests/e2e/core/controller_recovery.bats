@@ -1,4 +1,5 @@
 # The controller keeps working after bad requests and broker failures.
+# bats file_tags=asan
 load ../../lib/mount
 
 request() {

@@ -1,4 +1,5 @@
 # Creating topics: with mkdir, with a JSON assignment, by the .data of an empty topic.
+# bats file_tags=asan,tsan
 load ../../lib/mount
 
 T() { echo "$M/brokers/topics/$1"; }

@@ -1,4 +1,5 @@
 # Deleting topics: from the metadata caches, the disks and the tree.
+# bats file_tags=asan,tsan,static
 load ../../lib/mount
 
 @test "a topic is gone from all three places, with its configuration and the request itself" {

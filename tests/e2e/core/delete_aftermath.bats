@@ -1,4 +1,5 @@
 # An old deletion request, and the files that a deletion leaves behind, do not affect later topics.
+# bats file_tags=asan
 load ../../lib/mount
 
 setup() {

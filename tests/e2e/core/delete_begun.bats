@@ -1,4 +1,5 @@
 # A deletion that has begun, and waits for a dead broker.
+# bats file_tags=asan
 load ../../lib/mount
 
 # begun TOPIC: broker 3 is dead and has the last replica.

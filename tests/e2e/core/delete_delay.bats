@@ -1,4 +1,5 @@
 # Deletion switched off, and deletion with a delay before the files go: the -delete names.
+# bats file_tags=asan
 load ../../lib/mount
 
 setup() { :; }

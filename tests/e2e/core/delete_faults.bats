@@ -1,4 +1,5 @@
 # The controller's requests in .state/requests, and StopReplica in .state/faults.
+# bats file_tags=asan
 load ../../lib/mount
 
 FAULT='StopReplica error=KAFKA_STORAGE_ERROR broker=3'

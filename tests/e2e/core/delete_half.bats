@@ -1,4 +1,5 @@
 # Deletions that a new controller finds half done, and what happens to a topic while it is being deleted.
+# bats file_tags=asan
 load ../../lib/mount
 
 all() { for b in 1 2 3; do "$1" $b; done; }

@@ -1,4 +1,5 @@
 # A list of topics, written into the directory of deletion requests.
+# bats file_tags=asan
 load ../../lib/mount
 
 marks() { put_line "$M/admin/delete_topics/.data" "$1"; }

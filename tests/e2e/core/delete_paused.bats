@@ -1,4 +1,5 @@
 # .state/brokers/B/deletion holds topic deletions on one broker, so that they can be watched.
+# bats file_tags=asan
 load ../../lib/mount
 
 setup() {

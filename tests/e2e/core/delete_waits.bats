@@ -1,4 +1,5 @@
 # Deletions that have to wait, and what lets them go on.
+# bats file_tags=asan
 load ../../lib/mount
 
 waits() { # waits TOPIC: the deletion is halted, and says why

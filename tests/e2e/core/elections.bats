@@ -1,4 +1,5 @@
 # Elections of partition leaders: preferred, automatic, unclean.
+# bats file_tags=asan
 load ../../lib/mount
 
 E() { echo "$M/admin/preferred_replica_election"; }

@@ -1,4 +1,5 @@
 # The lines of .state/events that tell what hosted brokers and their controller have done.
+# bats file_tags=asan
 load ../../lib/mount
 
 @test "brokers, elections, logs and moves have their lines" {

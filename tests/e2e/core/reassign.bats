@@ -1,4 +1,5 @@
 # Moving replicas: /admin/reassign_partitions.
+# bats file_tags=asan
 load ../../lib/mount
 
 R() { echo "$M/admin/reassign_partitions"; }

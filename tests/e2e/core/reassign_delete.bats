@@ -1,4 +1,5 @@
 # Moves and deletions of the same topic, in both orders.
+# bats file_tags=asan
 load ../../lib/mount
 
 R() { echo "$M/admin/reassign_partitions"; }

@@ -1,4 +1,5 @@
 # A wait covers the work of its change, also if another controller or leader takes that work over.
+# bats file_tags=asan
 load ../../lib/mount
 
 setup() {

@@ -1,4 +1,5 @@
 # A fault that a hosted broker warns of shows in .state/tables/problems while it lasts, and fails a write.
+# bats file_tags=asan,tsan
 # shellcheck disable=SC2030,SC2031 # Each test has its own cluster in C.
 load ../../lib/mount
 

@@ -1,5 +1,6 @@
 # What a half-done deletion leaves behind, and what is printed for it. tests/unit/diagnosis/check/test_leftovers.c has
 # the trees in which a directory must not be reported, and tests/live/leftovers.py a real Kafka.
+# bats file_tags=asan,tsan
 load ../../lib/mount
 load ../../lib/ensemble
 load ../../lib/proxy

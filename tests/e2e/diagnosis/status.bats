@@ -1,4 +1,5 @@
 # The files for people: .state/status, the status of a topic and of a group, and .state/views.
+# bats file_tags=asan
 load ../../lib/mount
 load ../../lib/proxy
 load ../../lib/ensemble

@@ -1,6 +1,6 @@
 # -i with real shells and vim: keys, signals, pastes and job control. The terminal's mode must always come back.
 # shellcheck disable=SC2016 # The shell in the terminal expands the variables.
-# bats file_tags=slow
+# bats file_tags=slow,static
 load ../../lib/mount
 load ../../lib/run
 load ../../lib/terminal

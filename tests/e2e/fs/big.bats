@@ -1,5 +1,5 @@
 # Many entries, many processes at once.
-# bats file_tags=slow
+# bats file_tags=slow,early
 BATS_TEST_TIMEOUT=$((${BATS_TEST_TIMEOUT:-60} * 3))
 load ../../lib/mount
 

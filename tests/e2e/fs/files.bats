@@ -1,4 +1,5 @@
 # The tree under ordinary tools.
+# bats file_tags=asan,old-libraries
 load ../../lib/mount
 
 @test "the root shows Kafka's own paths, and .state is opened by name only" {

@@ -1,4 +1,5 @@
 # With -o guard, recursive removals, restored copies and editors do no harm. The controls use -o noguard.
+# bats file_tags=asan
 load ../../lib/mount
 
 setup() {

@@ -1,4 +1,5 @@
 # No acknowledged change is lost beside other writers.
+# bats file_tags=tsan
 load ../../lib/mount
 
 # writers ROUNDS [KIND...]

@@ -1,4 +1,5 @@
 # -o raw: bytes and nodes exactly as ZooKeeper has them.
+# bats file_tags=asan
 load ../../lib/mount
 
 setup() {

@@ -1,6 +1,6 @@
 # The lines of .state/errors on the terminal of the command that has caused them, and the progress of .state/settled.
 # shellcheck disable=SC2016 # The shell in the terminal expands the variables.
-# bats file_tags=slow
+# bats file_tags=slow,tsan
 load ../../lib/mount
 load ../../lib/run
 load ../../lib/terminal

@@ -1,4 +1,5 @@
 # Each way to replace a config, quota or ACL file. A removed file is never written back.
+# bats file_tags=asan
 # shellcheck disable=SC2086 # The names of the files have no spaces.
 load ../../lib/mount
 load ../../lib/proxy

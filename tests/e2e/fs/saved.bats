@@ -1,4 +1,5 @@
 # What ZooKeeper saved, and texts that --dump made: to be looked at. The data directories are real ones (tests/saved).
+# bats file_tags=asan
 load ../../lib/mount
 
 SAVED=$BATS_TEST_DIRNAME/../../saved

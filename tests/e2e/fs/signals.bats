@@ -1,4 +1,5 @@
 # Callers whose requests wait for a silent broker. H is a hosted cluster behind the proxy whose faults are in P.
+# bats file_tags=asan,tsan
 # shellcheck disable=SC2016 # The variables are Perl's.
 load ../../lib/mount
 load ../../lib/proxy

@@ -1,4 +1,5 @@
 # Nodes without a format: exactly the bytes written, as in a file on a disk. Null and empty data.
+# bats file_tags=asan,old-libraries
 load ../../lib/mount
 
 setup() {

@@ -1,4 +1,5 @@
 # Writing JSON, numbers and key=value lines: one whole value is one change.
+# bats file_tags=asan,tsan,old-libraries
 load ../../lib/mount
 
 setup() {

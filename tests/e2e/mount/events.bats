@@ -1,4 +1,5 @@
 # .state/events and .state/errors.
+# bats file_tags=tsan
 load ../../lib/mount
 
 E() { echo "$M/.state/events"; }

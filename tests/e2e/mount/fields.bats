@@ -1,4 +1,5 @@
 # A field that would not be carried out is refused. The names H, C and R are those of lib/repository.bash.
+# bats file_tags=asan
 load ../../lib/mount
 load ../../lib/proxy
 load ../../lib/repository

@@ -1,4 +1,5 @@
 # .state/lost_writes lists the failures that a shell does not see.
+# bats file_tags=asan,tsan
 # shellcheck disable=SC2016 # Inner shells expand their own variables.
 load ../../lib/mount
 

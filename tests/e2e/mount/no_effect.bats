@@ -1,4 +1,5 @@
 # A write that would have no effect is refused without any option. wait_strict.bats has the requests for missing topics.
+# bats file_tags=asan
 # shellcheck disable=SC2016 # Inner shells expand their own variables.
 load ../../lib/mount
 

@@ -1,4 +1,5 @@
 # The requests in a saved tree are old, so its copy skips them. A file that is copied by name is a request.
+# bats file_tags=asan
 # shellcheck disable=SC2016 # Inner shells expand their own variables.
 load ../../lib/mount
 

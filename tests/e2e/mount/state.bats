@@ -1,4 +1,5 @@
 # .state: what is not in the tree. One test a group of files.
+# bats file_tags=asan
 load ../../lib/mount
 
 S() { echo "$M/.state/$1"; }

@@ -1,4 +1,5 @@
 # A glob over the topics of a hosted cluster reads the groups once, and still shows each change at once.
+# bats file_tags=asan
 load ../../lib/mount
 load ../../lib/wire
 

@@ -1,5 +1,6 @@
 # A change returns when its work is done.
 # wait_limits.bats has the waits that end early, and tests/live/waits.py the live clusters.
+# bats file_tags=early,asan,tsan
 # shellcheck disable=SC2016 # Inner shells expand their own variables.
 load ../../lib/mount
 load ../../lib/proxy

@@ -1,4 +1,5 @@
 # Waiting where the work does not end: the disk of broker 3 is frozen.
+# bats file_tags=asan,tsan
 load ../../lib/mount
 
 # mount_disk DIRECTORY: an empty filesystem that can be frozen.

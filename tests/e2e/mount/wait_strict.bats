@@ -1,4 +1,5 @@
 # A request that the cluster would drop is refused before anything is stored.
+# bats file_tags=asan
 # shellcheck disable=SC2030,SC2031 # Each test has its own cluster in C.
 load ../../lib/mount
 load ../../lib/proxy

@@ -1,5 +1,6 @@
 # --cat. H is a hosted cluster, C its address behind the proxy that logs requests in P, and M a mount of C.
 # tests/live/state_matrix.py compares it with a mount on real Kafka, during outages too.
+# bats file_tags=early
 # shellcheck disable=SC2030,SC2031 # Each test has its own C.
 load ../../lib/mount
 load ../../lib/proxy

@@ -1,6 +1,6 @@
 # --clone --with-offsets. The original is the hosted cluster at H, which is read through a proxy that injects faults
 # (tests/lib/kafka_proxy.py). The clone is mounted at M. tests/live/clone_offsets.py has the same on real Kafka.
-# bats file_tags=slow
+# bats file_tags=slow,early
 load ../../lib/mount
 load ../../lib/ensemble
 load ../../lib/held

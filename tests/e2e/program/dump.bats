@@ -1,4 +1,5 @@
 # --check, --dump and --load: the embedded store without a mount.
+# bats file_tags=asan
 load ../../lib/mount
 
 setup() {

@@ -274,10 +274,12 @@ clicks_has() { is "$(field "$M/config/topics/clicks" '.config["max.message.bytes
 }
 
 @test "the README's example has the same output on a slow cluster" {
+    needs_no_sanitizer 'no library can be preloaded'
     LD_PRELOAD=$(dirname "$KAFKAFS")/tests/lag.so examples ../README.md
 }
 
 @test "control: with --wait=none, nothing in the README's example waits for the disks" {
+    needs_no_sanitizer 'no library can be preloaded'
     export LAG_DISK_LOCK=$W/disk.lock
     # The disks stand still until the example has listed the replicas.
     exec 9>"$LAG_DISK_LOCK"

@@ -1,4 +1,5 @@
 # The life of a mount.
+# bats file_tags=asan,static,old-kernel,old-libraries
 load ../../lib/mount
 
 @test "a remount is no event for the cluster" {

@@ -1,5 +1,5 @@
 # The pipeline of docs/guide/git.md in random histories. manual.bats runs the page's other examples.
-# bats file_tags=slow
+# bats file_tags=slow,early
 # shellcheck disable=SC2016 # The jobs' shell expands the planted text.
 load ../../lib/mount
 

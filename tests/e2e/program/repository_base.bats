@@ -1,4 +1,5 @@
 # --diff --base. manual.bats runs the pipeline that uses it.
+# bats file_tags=asan
 load ../../lib/mount
 load ../../lib/proxy
 load ../../lib/repository

@@ -1,4 +1,5 @@
 # --apply sends deletions and quotas in batches. tests/live/repository.py does so on real brokers.
+# bats file_tags=asan
 load ../../lib/mount
 load ../../lib/proxy
 load ../../lib/repository

@@ -1,4 +1,5 @@
 # The lines of --diff, and --apply. tests/live/repository.py lets real clients judge, and unit/program/repository tests the order.
+# bats file_tags=early,tsan
 load ../../lib/mount
 load ../../lib/proxy
 load ../../lib/repository

@@ -1,4 +1,5 @@
 # --run without a terminal. run_terminal.bats has the rest.
+# bats file_tags=asan,tsan,static,old-kernel,old-libraries
 # shellcheck disable=SC2016,SC2154 # The commands expand their own variables, and `run` sets stderr.
 load ../../lib/mount
 load ../../lib/run

@@ -1,4 +1,5 @@
 # --run on machines that lack something: a device, a helper, /etc/mtab, /proc, or an entry for the user.
+# bats file_tags=static,old-kernel,old-libraries
 # shellcheck disable=SC2016,SC2154 # The commands expand their own variables, and `run` sets stderr.
 load ../../lib/mount
 load ../../lib/run
@@ -100,6 +101,7 @@ $(cat /proc/self/uid_map)"
 }
 
 @test "without /proc, what needs it says so, and the rest works" {
+    needs_no_sanitizer 'a program needs /proc'
     needs_mount_namespace
     # With /etc/mtab, libfuse 3.17 unmounts through umount(8).
     cp -a /etc "$W/etc"

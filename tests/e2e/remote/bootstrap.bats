@@ -1,6 +1,6 @@
 # kafka:// without a JVM. H is a hosted cluster, which also plays the other clients. M mounts it through a proxy that
 # injects the faults named by files in P (tests/lib/kafka_proxy.py). tests/live has the same source on real Kafka.
-# bats file_tags=slow
+# bats file_tags=slow,early,tsan
 load ../../lib/mount
 load ../../lib/proxy
 

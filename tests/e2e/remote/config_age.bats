@@ -1,4 +1,5 @@
 # How old a config, quota or ACL file on kafka:// can be. H is a hosted cluster, which also plays the other clients.
+# bats file_tags=early,tsan
 load ../../lib/mount
 load ../../lib/proxy
 

@@ -1,5 +1,5 @@
 # Slow brokers, and values of the properties file that are not understood. H is a hosted cluster behind the proxy.
-# bats file_tags=slow
+# bats file_tags=slow,static
 load ../../lib/mount
 load ../../lib/proxy
 

@@ -1,6 +1,6 @@
 # --proxy, --connect-to and kafka:// alone. M is a hosted cluster, and S the directory of tests/lib/socks_proxy.py.
 # tests/live/tunnels.py has a real ssh -D, with TLS.
-# bats file_tags=slow
+# bats file_tags=slow,tsan
 load ../../lib/mount
 load ../../lib/ensemble
 load ../../lib/proxy

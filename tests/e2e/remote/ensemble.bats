@@ -1,4 +1,5 @@
 # A running cluster, zk://. The ensemble is tests/fixture/zookeeper.c; tests/live has a real one.
+# bats file_tags=early,asan,tsan
 load ../../lib/mount
 load ../../lib/ensemble
 

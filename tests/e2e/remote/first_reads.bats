@@ -1,5 +1,6 @@
 # --run on kafka:// starts its command before it has read the configs, quotas and ACLs.
 # H is a hosted cluster, C its address behind the proxy whose faults are in P, and M a plain mount of C.
+# bats file_tags=asan,tsan
 # shellcheck disable=SC2016 # The commands are evaluated later.
 load ../../lib/mount
 load ../../lib/proxy

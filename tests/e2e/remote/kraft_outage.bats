@@ -1,4 +1,5 @@
 # A KRaft cluster with two dead brokers is treated as KRaft. tests/kraft/README says how its log came about.
+# bats file_tags=asan
 load ../../lib/mount
 
 setup() {

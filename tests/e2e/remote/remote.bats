@@ -1,5 +1,6 @@
 # The brokers of a running cluster are asked, over Kafka's protocol. They are those of another mount, H, whose tree an
 # ensemble has, too.
+# bats file_tags=asan,tsan
 load ../../lib/mount
 load ../../lib/ensemble
 

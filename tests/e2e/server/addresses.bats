@@ -1,4 +1,5 @@
 # A mount shows only addresses that its own brokers have bound.
+# bats file_tags=asan,tsan
 load ../../lib/mount
 
 setup() {

@@ -1,4 +1,5 @@
 # Hosted brokers with an authorizer. tests/live compares each kind of request with Kafka's AclAuthorizer.
+# bats file_tags=asan
 load ../../lib/mount
 load ../../lib/wire
 

@@ -1,4 +1,5 @@
 # Logins at hosted brokers.
+# bats file_tags=asan
 load ../../lib/mount
 load ../../lib/logins
 

@@ -1,4 +1,5 @@
 # What the lines of .state/faults do to the requests of clients, and the clients' lines in .state/requests.
+# bats file_tags=early
 load ../../lib/mount
 load ../../lib/wire
 

@@ -1,4 +1,5 @@
 # Hosted brokers report staged values to Kafka's clients. The client here is a kafka:// mount.
+# bats file_tags=asan,tsan
 # shellcheck disable=SC2016 # the scripts are evaluated later
 load ../../lib/mount
 load ../../lib/held
