@@ -107,7 +107,7 @@ completed_in_zsh() {
         completed_in_zsh "kafkafs z"
     }
     export -f ensemble_here completed_in_bash completed_in_zsh
-    export W KAFKAFS
+    export W KAFKAFS BATS_TEST_DIRNAME
     is "$(unshare -m --propagation private bash -ec ensemble_here)" "zk://zk1:2181,zk2:2181/kafka
 2181,zk2:2181/kafka
 kafkafs zk://zk1:2181,zk2:2181/kafka"
