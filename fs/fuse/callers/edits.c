@@ -7,7 +7,7 @@ static enum operation_type type_of(const struct edit *e)
     bool changes_name = e->call == CALL_NAME_CHANGE;
     if (e->request.context == CONTEXT_TEMPORARY || e->request.context == CONTEXT_STATE)
         return OPERATION_NONE;
-    if (changes_name && (e->type == REQ_UNLINK || e->type == REQ_SET))
+    if (changes_name && (e->type == REQ_UNLINK || (e->type == REQ_SET && !e->value)))
         return OPERATION_UNLINK;
     if (changes_name && (e->type == REQ_MKDIR || e->type == REQ_CREATE))
         return OPERATION_CREATE;

@@ -134,7 +134,7 @@ P
 }
 
 # bats test_tags=kernel
-@test "tar stops no broker, and nothing reads a caller's system call or memory" {
+@test "tar, unzip and rsync stop no broker, and nothing reads a caller's system call or memory" {
     needs_ptrace
     stop_kafkafs
     KAFKAFS_WRAPPER=(strace -D -f -qq -o "$W/calls" -e 'trace=/^open,process_vm_readv' -E ASAN_OPTIONS=detect_leaks=0)
@@ -143,6 +143,8 @@ P
     state=$(cluster_state)
     tar -C "$M" --exclude=.state -cf "$W/saved.tar" .
     tar -C "$M" -xf "$W/saved.tar"
+    (cd "$M" && python3 -m zipfile -c "$W/saved.zip" brokers controller controller_epoch)
+    unzip -qo "$W/saved.zip" -d "$M"
     mkdir "$W/none"
     rsync -r --delete "$W/none/" "$M/brokers/ids"
     reason 'WARN /brokers/ids/1: not removed'

@@ -201,6 +201,7 @@ P
 
 @test "an unmount that comes while the kernel hands over a request is a normal end" {
     needs_to_trace_others
+    needs_no_sanitizer 'a traced process cannot check for leaks at its end'
     # The kernel then fails the read with this error. Attaching makes the daemon begin its read again.
     run timeout 30 strace -f -o "$W/trace" -P /dev/fuse -e inject=read,splice:error=ECONNABORTED -p "$DAEMON"
     [[ $output != *"$EPERM"* ]] || skip "strace cannot attach to a process here"
