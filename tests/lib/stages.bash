@@ -1,17 +1,16 @@
 # The stages of tests/run; sourced by it. Each runs its tests and counts them (report.bash).
 DEFAULT_STAGES=(unit e2e style)
-# The linters report first, because they are quick. live mostly waits for Kafka, which leaves CPU time for the background
-# work of the stages after it.
-REMAINING_STAGES=(lint live slow faults sanitizers fuzz package tidy)
+# The linters report first, because their findings are the quickest to fix. live waits for Kafka at times, which leaves CPU
+# time for the builds of the stages after it.
+REMAINING_STAGES=(lint live slow faults sanitizers fuzz package)
 ALL_ADDS='tests/run all adds these stages, and installs Java and Maven for them:
-   lint         the linters, apart from clang-tidy
+   lint         linters, and static analysis with clang-tidy
    live         real Kafka and ZooKeeper: four Kafka versions, logins, outages, the differential test
    slow         the slowest tests of the stages above
    faults       kill -9, failing system calls and disks, power cuts, corruption; planted mistakes
    sanitizers   unit tests and stories, with checks for memory errors, undefined behaviour and data races
    fuzz         fuzzers for the parsers and for FUSE requests
-   package      the Debian package and the static file
-   tidy         static analysis with clang-tidy'
+   package      the Debian package and the static file'
 # Which tests the stages unit, e2e and style run: `fast`, `slow` or `any`.
 DEFAULT_SPEED=any
 
@@ -69,27 +68,11 @@ is_root() {
 
 # ---- style -----------------------------------------------------------------------------------------------------------
 
-# start_lint NAME [OPTION...]: runs the linters in the background, with the CPU time that earlier stages leave.
-start_lint() {
-    # shellcheck disable=SC2016
-    timeout "$((HANG_SECONDS * 2))" nice -n 19 sh -c 'tests/style/lint "$@" build && : >"$0"' "$SCRATCH/$1-passed" "${@:2}" \
-        >"$SCRATCH/$1.out" 2>&1 </dev/null &
-    echo $! >"$SCRATCH/$1.pid"
-    disown
-}
-# lint_passed NAME
-lint_passed() {
-    tail -s 0.1 --pid="$(<"$SCRATCH/$1.pid")" -f /dev/null
-    cat "$SCRATCH/$1.out"
-    [ -e "$SCRATCH/$1-passed" ]
-}
 stage_lint() {
-    bats_files lint tests/lint/*.bats
     tap lint tests/style/lint build
-}
-stage_tidy() {
+    tap tidy tests/style/lint --tidy build
+    bats_files lint tests/lint/*.bats
     bats_files tidy tests/tidy/*.bats
-    tap tidy lint_passed tidy
 }
 stage_style() {
     SPEED=$DEFAULT_SPEED in_memory bats_files style tests/style/*.bats
@@ -162,7 +145,6 @@ stage_build() {
     tests/lib/build plain </dev/null || { failed build; summary; exit 1; }
     count 1 0 0
     check rooms-linked tests/lib/rooms build
-    ! selected tidy || start_lint tidy --tidy
     build_ahead
     ! selected package release || start_packaging
 }

@@ -70,29 +70,14 @@ unit_summary() {
     [ "${lines[-1]}" = '2 passed, 2 failed, 1 skipped' ]
 }
 
-@test "the linters in the background fail the run by their status, also after a clean log" {
+@test "the lint stage runs clang-tidy, and the clean result of the other linters does not hide its failure" {
     cd "$BATS_TEST_TMPDIR"
     mkdir -p tests/style
-    for code in 1 0; do
-        printf '#!/bin/sh\necho 1..1; echo ok 1; exit %s\n' $code >tests/style/lint
-        chmod +x tests/style/lint
-        # shellcheck disable=SC2016 # the inner shell expands it
-        LOGS=. SCRATCH=. run -$code bash -c '. "$0/report.bash"; . "$0/stages.bash"; start_lint a; tap a lint_passed a; summary' \
-            "$BATS_TEST_DIRNAME/../lib"
-    done
-}
-
-@test "the tidy stage runs clang-tidy, and the clean result of the other linters does not hide its failure" {
-    cd "$BATS_TEST_TMPDIR"
-    mkdir -p tests/{lib,style}
-    ln -s /bin/true tests/lib/build
-    ln -s /bin/true tests/lib/rooms
     # shellcheck disable=SC2016 # the script expands it
     printf '#!/bin/sh\necho 1..1; echo ok 1; [ "$1" != --tidy ]\n' >tests/style/lint
     chmod +x tests/style/lint
     # shellcheck disable=SC2016 # the inner shell expands it
-    LOGS=. SCRATCH=. run -1 bash -c '. "$0/report.bash"; . "$0/stages.bash"; bats_files() { :; }; STAGES=(lint tidy)
-        stage_build; stage_lint; stage_tidy; summary' "$BATS_TEST_DIRNAME/../lib"
+    LOGS=. SCRATCH=. run -1 bash -c '. "$0/report.bash"; . "$0/stages.bash"; bats_files() { :; }; stage_lint; summary' "$BATS_TEST_DIRNAME/../lib"
     [ "$(grep ^FAILED <<<"$output")" = 'FAILED in ./tidy.tap (exit 1)' ]
 }
 
