@@ -108,8 +108,9 @@ SASL_SSL SCRAM-SHA-512"
     pause "$(cat "$R/1.pid")"
     refused "timed out" ls "$(B 1/metadata)"
     local begun=$SECONDS
-    for _ in {1..50}; do refused "timed out" ls "$(B 1/log_dirs)"; done
-    [ $((SECONDS - begun)) -lt 30 ] # they would take 150 seconds if each waited
+    # Few enough to end before the session of the paused broker expires, also on a busy machine.
+    for _ in {1..5}; do refused "timed out" ls "$(B 1/log_dirs)"; done
+    [ $((SECONDS - begun)) -lt 12 ] # they would take 15 seconds if each waited
     resume
     until_says '[01]' ls "$(B 1/log_dirs)"
 }
