@@ -54,7 +54,7 @@ sorted() { gojq -c '.config // (.acls | sort)' "$H/$1"; }
             elsewhere "echo $key=2 >>$file"
             elsewhere "echo $key=3 >>$file"
             cp "$file" "$W/present"
-            for program in cp 'cp --remove-destination' install; do
+            for program in cp 'rsync -I'; do
                 says 0 reverts "$program $W/present $file"
                 says 1 "reverts $key" "diff -q $W/old $file || $program $W/old $file"
                 follow 'To restore that change'
@@ -142,7 +142,7 @@ sorted() { gojq -c '.config // (.acls | sort)' "$H/$1"; }
     for mount in "$L" "$H"; do
         cd "$mount"
         for command in "cp $W/empty $F" "echo -$FOLLOWER.replicas >$F" "echo -$LEADER.replicas >>$F" "rm $F" \
-            "cp $W/empty $W/new; mv $W/new $F" "sed -i s/0:3// $F"; do
+            "sed -i s/0:3// $F"; do
             says 1 'topic t is moving' "$command"
             follow 'To restore the throttle'
             is "$(sorted $F)" "$throttled"

@@ -133,12 +133,7 @@ for topic in "whole", "bare", "written", "copied":
 P
 }
 
-# bats test_tags=kernel
-@test "tar, unzip and rsync stop no broker, and nothing reads a caller's system call or memory" {
-    needs_ptrace
-    stop_kafkafs
-    KAFKAFS_WRAPPER=(strace -D -f -qq -o "$W/calls" -e 'trace=/^open,process_vm_readv' -E ASAN_OPTIONS=detect_leaks=0)
-    start_kafkafs
+extracts_over_cluster() {
     topic t '{"0":[1,2]}'
     state=$(cluster_state)
     tar -C "$M" --exclude=.state -cf "$W/saved.tar" .
@@ -149,6 +144,20 @@ P
     rsync -r --delete "$W/none/" "$M/brokers/ids"
     reason 'WARN /brokers/ids/1: not removed'
     is "$(cluster_state)" "$state"
+}
+
+# bats test_tags=kernel
+@test "tar, unzip and rsync stop no broker" {
+    extracts_over_cluster
+}
+
+@test "nothing reads a caller's system call or memory" {
+    needs_root 'mount under strace'
+    needs_ptrace
+    stop_kafkafs
+    KAFKAFS_WRAPPER=(strace -D -f -qq -o "$W/calls" -e 'trace=/^open,process_vm_readv' -E ASAN_OPTIONS=detect_leaks=0)
+    start_kafkafs
+    extracts_over_cluster
     grep -q '/comm"' "$W/calls"
     run ! grep -E '/(syscall|mem)"|process_vm_readv' "$W/calls"
 }
