@@ -253,6 +253,7 @@ P
 }
 
 @test "S30: the clock jumps a day ahead and two back: timers, sessions and order do not care" {
+    needs_no_sanitizer 'no library can be preloaded'
     faketime=$(ls /usr/lib/*/faketime/libfaketimeMT.so.1 2>/dev/null) || skip "no libfaketime"
     sed -i '$a log.segment.delete.delay.ms=1000' "$C"/server-*.properties
     echo +0 >"$W/clock"
